@@ -69,6 +69,11 @@ class Tally:
         return self.entitled - self.voted
 
     @property
+    def passes(self) -> bool:
+        """Return whether the votes counted so far approve."""
+        return self.if_closed_now == Result.APPROVED
+
+    @property
     def can_change(self) -> bool:
         """Return whether the missing votes could still change the outcome."""
         return self.outcome == Result.OPEN

@@ -225,8 +225,9 @@ def _serialise_founders_vote(stand: FoundersVote) -> MinutesData:
     entry["vote"] = None
     entry["recusal"] = None
     if stand.earlier:
-        vote_fields = ("choice", "comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
+        vote_fields = ("comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
         entry["vote"] = serialise_attributes(stand.earlier, *vote_fields)
+        entry["vote"]["choice"] = stand.earlier.answer
         entry["vote"]["by"] = str(stand.earlier.voter)
         entry["vote"]["account"] = stand.earlier.voter_id
     if stand.recusal:

@@ -13,6 +13,7 @@ from django.utils.translation import pgettext
 
 from applications.models import Ballot, Minutes, Vote
 from applications.models.minutes import MinutesData
+from applications.models.vote import describe_answer
 from applications.procedures import procedure_of
 from applications.workflow.transitions import VERBS
 from cluster_portal.base.required import require_not_none
@@ -136,7 +137,7 @@ def vote_or_recusal_label(founder: MinutesData) -> str:
         return pgettext("minutes", "Did not vote")
     if vote["objected_at"]:
         return pgettext("minutes", "Not counted")
-    return capfirst(str(Vote.Choice(vote["choice"]).label))
+    return capfirst(describe_answer(vote["choice"], separator=";\n"))
 
 
 def describe_vote(
@@ -156,7 +157,7 @@ def describe_vote(
     else:
         lines.append(prefix_with_label(_("Cast by"), person))
     if vote["objected_at"]:
-        lines.append(prefix_with_label(_("Recorded vote"), Vote.Choice(vote["choice"]).label))
+        lines.append(prefix_with_label(_("Recorded vote"), describe_answer(vote["choice"])))
         moment = {"moment": format_iso_datetime(vote["objected_at"])}
         lines.append(prefix_with_label(objection_label % moment, vote["objection"]))
     if vote["comment"]:

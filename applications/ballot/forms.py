@@ -1,5 +1,7 @@
 """Forms for a founder's voter: the vote, a recusal, and an objection to a recorded vote."""
 
+from collections.abc import Mapping, Sequence
+from copy import deepcopy
 from typing import Any, cast
 
 from django import forms
@@ -8,8 +10,35 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Recusal, Vote
+from applications.models.question import Decision
+from applications.models.vote import Answer
+from applications.questions.rules import name_majority
 from cluster_portal.base.forms.prompts import Prompts
 from members.models import User
+
+
+def choice_field_names(decisions: Sequence[Decision]) -> list[str]:
+    """Return "choice_1", "choice_2" and so on, or only "choice" for a ballot with one decision."""
+    return [f"choice_{number}" for number in range(1, len(decisions) + 1)] or ["choice"]
+
+
+def ask_each_decision(form: forms.BaseForm, decisions: Sequence[Decision]) -> None:
+    """Replace the form's field `choice` with a copy for each decision, if there are several."""
+    if not decisions:
+        return
+    original = form.fields.pop("choice")
+    for index, name in enumerate(choice_field_names(decisions)):
+        field = deepcopy(original)
+        field.label = gettext("Decision no. %(number)d") % {"number": index + 1}
+        field.help_text = decisions[index]["text"]
+        form.fields[name] = field
+
+
+def read_answer(data: Mapping[str, object], decisions: Sequence[Decision]) -> Answer:
+    """Return the vote in a form's data. It is empty if nothing was chosen."""
+    if not decisions:
+        return str(data.get("choice", ""))
+    return [str(data[name]) for name in choice_field_names(decisions) if name in data]
 
 
 class BallotForm(Prompts, forms.Form):
@@ -36,15 +65,32 @@ class BallotForm(Prompts, forms.Form):
     # The timestamp of the vote that the page showed, or "none".
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
 
-    def __init__(self, *args: Any, earlier: Vote | None = None, person: User | None = None, **kwargs: Any) -> None:
+    def __init__(
+        self,
+        *args: Any,
+        earlier: Vote | None = None,
+        person: User | None = None,
+        decisions: Sequence[Decision] = (),
+        **kwargs: Any,
+    ) -> None:
         """Prefill the form from the founder's `earlier` vote, if any. `person` is the user who is voting."""
         super().__init__(*args, **kwargs)
+        ask_each_decision(self, decisions)
+        self.decisions = decisions
         self.earlier = earlier
         self.person = person
         self.newest = earlier.cast_at.isoformat() if earlier else "none"
         if earlier and not self.initial:
-            self.initial = {"choice": earlier.choice, "comment": earlier.comment}
-        self.initial = {"seen": self.newest, **self.initial}
+            choices = zip(choice_field_names(decisions), earlier.choices or [earlier.choice], strict=True)
+            self.initial = {**dict(choices), "comment": earlier.comment}
+        self.initial = {**self.initial, "seen": self.newest}
+
+    @property
+    def choice_fields(self) -> list[tuple[forms.BoundField, str]]:
+        """Return each decision's field, with its majority in words if there are several."""
+        fields = [self[name] for name in choice_field_names(self.decisions)]
+        majorities = [name_majority(decision["majority"]) for decision in self.decisions] or [""]
+        return list(zip(fields, majorities, strict=True))
 
     def clean(self) -> dict[str, Any]:
         """Reject the form once if another voter of the same founder has voted since the page was opened.
@@ -63,7 +109,8 @@ class BallotForm(Prompts, forms.Form):
                 "%(person)s has voted “%(choice)s” for your organisation since you opened this page. Send your vote"
                 " again to replace it."
             )
-            self.add_error("choice", message % {"person": vote.voter, "choice": vote.get_choice_display()})
+            field_name = None if vote.choices else "choice"
+            self.add_error(field_name, message % {"person": vote.voter, "choice": vote.get_choice_display()})
         return cleaned
 
 

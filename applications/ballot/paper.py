@@ -96,7 +96,7 @@ class BallotPaper:
             "has_forms": has_forms,
             "has_voted": own_vote is not None,
             "may_object": mine.is_recorded,
-            "form": BallotForm(earlier=own_vote),
+            "form": BallotForm(earlier=own_vote, decisions=self.subject.ballot.decisions),
             "objection_form": ObjectionForm(),
             "typed": typed,
             **self.forms,

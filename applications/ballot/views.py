@@ -15,12 +15,13 @@ from applications.ballot.authentication import (
     authenticate_by_log_in,
     authenticate_by_vote_link,
 )
-from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
+from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm, read_answer
 from applications.ballot.paper import BallotPaper
 from applications.ballot.reading import reading_context
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, stored_pdf_if_intact
 from applications.models import Application, Attachment, Ballot, Minutes, Question, Scan, Status, Vote
+from applications.models.vote import Answer
 from applications.permissions import may_see_minutes, may_see_scan
 from applications.questions.page import render_question_page
 from applications.questions.refusals import describe_repeated_press, refuse_ended_link
@@ -39,30 +40,29 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     If the user's session had expired when the form was sent, the typed data is restored after logging in.
     """
     typed_before = unsent.recover_unsent_input(request)
+    decisions = paper.subject.ballot.decisions
     if request.method != "POST":
         if typed_before is not None:
-            paper.forms["form"] = BallotForm(
-                earlier=paper.own_vote,
-                initial={"choice": typed_before.get("choice"), "comment": typed_before.get("comment")},
-            )
+            paper.forms["form"] = BallotForm(earlier=paper.own_vote, decisions=decisions, initial=typed_before.dict())
             messages.info(
                 request, gettext("You were logged out before the vote arrived. Please check it and send it again.")
             )
         return _render_ballot_page(request, paper)
-    form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person)
+    form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person, decisions=decisions)
     paper.forms["form"] = form
     try:
         paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
-            choice = form.cleaned_data["choice"]
+            choice = read_answer(form.cleaned_data, decisions)
             comment = form.cleaned_data["comment"]
             earlier = paper.own_vote
             # Sending the same vote again must not restart the other founders' time to object.
-            if earlier is None or earlier.choice != choice or earlier.comment != comment:
+            if earlier is None or earlier.answer != choice or earlier.comment != comment:
                 paper.count_against_rate_limit()
                 voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
             messages.success(request, _vote_success_message(choice))
-            if closed := Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first():
+            closed = Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first()
+            if closed and not decisions:
                 messages.info(
                     request, gettext("Voting has closed: %(outcome)s.") % {"outcome": closed.outcome_in_words}
                 )
@@ -74,11 +74,13 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     return _render_ballot_page(request, paper, status=422)
 
 
-def _vote_success_message(choice: str) -> str:
+def _vote_success_message(choice: Answer) -> str:
     """Return the success message for a vote.
 
     Each choice has its own sentence, because the choice's label would not fit grammatically into a shared one.
     """
+    if isinstance(choice, list):
+        return gettext("You have voted. Thank you.")
     if choice == Vote.Choice.FOR:
         return gettext("You voted in favour. Thank you.")
     if choice == Vote.Choice.AGAINST:

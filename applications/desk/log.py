@@ -27,6 +27,7 @@ from applications.models import (
     Vote,
     VoteHistory,
 )
+from applications.models.vote import describe_answer
 from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
@@ -158,7 +159,7 @@ def _verb_wording_for_row(row: "HistoryRow") -> HistoryLine | None:
 
 def describe_vote_row(row: VoteHistory, *, paper_label: str = "") -> Description:
     """Return (what happened, the user's comment) for a vote that was cast, withdrawn, set aside or objected to."""
-    vote = {"founder": row.founder, "choice": row.get_choice_display()}
+    vote = {"founder": row.founder, "choice": describe_answer(row.choices or row.choice)}
     if _history_row_metadata(row).get("verb") == "take_back":
         return _("%(founder)s withdrew its vote “%(choice)s”") % vote, ""
     if row.pgh_label == "set_aside":

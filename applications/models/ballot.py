@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.counting import Tally, tally_votes
 from applications.models.application import Application, is_reminder_due
-from applications.models.question import Question
+from applications.models.question import Decision, Question
 from applications.models.rule import DecisionRule
 from applications.models.vote import Recusal, Vote, workflow_only_write_trigger
 from cluster_portal.base.required import require_not_none
@@ -74,7 +74,7 @@ class FoundersVote:
         """Return the founder's position on the ballot: "for", "against", "abstain", "recused", "objected" or "missing".
 
         "objected" means that the founder disputes the vote that the coordinator recorded for it. "missing" means no
-        vote.
+        vote. A vote on several decisions is "answered".
         """
         if self.recusal:
             return "recused"
@@ -82,7 +82,13 @@ class FoundersVote:
             return "missing"
         if self.vote.objected_at:
             return "objected"
-        return self.vote.choice
+        return self.vote.choice or "answered"
+
+    def state_on(self, index: int) -> str:
+        """Return the `state` on the decision that has this index."""
+        if self.vote and self.state == "answered":
+            return self.vote.choices[index]
+        return self.state
 
 
 # After recording a vote, the coordinator must wait this long before closing the ballot ahead of its deadline.
@@ -152,6 +158,11 @@ class Ballot(models.Model):
     def subject(self) -> Subject:
         """Return the application or the question that is decided."""
         return self.question or require_not_none(self.application)
+
+    @property
+    def decisions(self) -> list[Decision]:
+        """Return the decisions of a question that has several, or else an empty list."""
+        return self.question.decisions if self.question else []
 
     @property
     def outcome_in_words(self) -> str:
@@ -276,20 +287,30 @@ class Ballot(models.Model):
 
         Votes that the coordinator entered from paper or a meeting are counted, but are not treated as final because
         founders may object to them. With `settled`, they are treated as final.
+
+        Of several decisions this counts the first, so use only its turnout and quorum, which they all share.
         """
+        return self.tallies(settled=settled)[0]
+
+    def tallies(self, *, settled: bool = False) -> list[Tally]:
+        """Return the `tally` of each decision, or of the only one."""
         stands = self.stands()
+        majorities = [decision["majority"] for decision in self.decisions] or [self.rule.threshold]
+        return [self._count(stands, index, majority, settled) for index, majority in enumerate(majorities)]
+
+    def _count(self, stands: list[FoundersVote], index: int, majority: str, settled: bool) -> Tally:
         final_states = []
         open_to_objection = []
         for stand in stands:
             if stand.is_recorded and not settled:
-                open_to_objection.append(stand.state)
+                open_to_objection.append(stand.state_on(index))
             else:
-                final_states.append(stand.state)
+                final_states.append(stand.state_on(index))
         return tally_votes(
             founders=len(stands),
             choices=[state for state in final_states if state in Vote.CAST],
             quorum=self.rule.quorum,
-            threshold=self.rule.threshold,
+            threshold=majority,
             share=self.rule.share,
             quorum_is_exclusive=self.rule.quorum_is_exclusive,
             recused=final_states.count("recused"),

@@ -6,6 +6,7 @@ from typing import ClassVar, Self
 
 from django.db import models
 
+from applications.models.question import Decision
 from cluster_portal.base.history_types import HistoryRow
 from members.models import Member, User
 
@@ -29,6 +30,8 @@ class VoteHistory(HistoryRow):
     founder: Member
     founder_id: int
     voter: User
+    choice: str
+    choices: list[str]
     comment: str
     manner: str
     decided_on: date | None
@@ -36,7 +39,6 @@ class VoteHistory(HistoryRow):
     objected_at: datetime | None
     objection: str
 
-    def get_choice_display(self) -> str: ...
     def get_manner_display(self) -> str: ...
 
 class RecusalHistory(HistoryRow):
@@ -51,5 +53,7 @@ class QuestionHistory(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
     status: str
     cancellation_reason: str
+    decisions: list[Decision]
+    passed_count: int
 
     def get_status_display(self) -> str: ...

@@ -1,6 +1,6 @@
 """A proposed decision other than an admission, on which the founders or all members vote in writing."""
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypedDict
 from uuid import uuid4
 
 import pghistory
@@ -9,8 +9,9 @@ from django.conf import settings
 from django.db import models
 from django.db.models import Q
 from django.urls import reverse
+from django.utils.text import capfirst
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
 
 from applications.models.vote import workflow_only_write_trigger
 from cluster_portal.base.examples import MayBeExample
@@ -25,8 +26,17 @@ if TYPE_CHECKING:
 
 TITLE_LENGTH = 150
 TEXT_LENGTH = 5000
+DECISION_LENGTH = 500
+MOST_DECISIONS = 8
 # This finds the votes that were cancelled without a correction.
 ABANDONED = Q(status="closed", correction=None)
+
+
+class Decision(TypedDict):
+    """One of a question's several decisions. `majority` is a `NamedRule`."""
+
+    text: str
+    majority: str
 
 
 @pghistory.track(
@@ -54,6 +64,10 @@ class Question(MayBeExample, models.Model):
 
     title = LineField(pgettext_lazy("question", "title"), max_length=TITLE_LENGTH)
     text = LongTextField(_("proposed decision"), max_length=TEXT_LENGTH)
+    # This list of `Decision` is empty if the text is the only decision. Otherwise the text introduces it.
+    decisions = models.JSONField(_("proposed decisions"), blank=True, default=list, db_default=[])
+    # Several decisions have the status "approved" if any has passed. Lists and the log say how many without counting.
+    passed_count = models.PositiveSmallIntegerField(default=0, db_default=0)
     electorate = models.CharField(_("who votes"), max_length=8, choices=Electorate)
     status = models.CharField(_("status"), max_length=8, choices=Status, default=Status.VOTING)
     cancellation_reason = LongTextField(_("why it was cancelled"), max_length=2000, blank=True)
@@ -87,7 +101,9 @@ class Question(MayBeExample, models.Model):
         ]
         triggers = [
             workflow_only_write_trigger(),
-            pgtrigger.ReadOnly(name="fixed_at_opening", fields=["title", "text", "electorate", "repeats", "corrects"]),
+            pgtrigger.ReadOnly(
+                name="fixed_at_opening", fields=["title", "text", "decisions", "electorate", "repeats", "corrects"]
+            ),
         ]
 
     def __str__(self) -> str:
@@ -97,6 +113,20 @@ class Question(MayBeExample, models.Model):
     def get_absolute_url(self) -> str:
         """Return the URL path of the page on which members read the question, its files and its minutes."""
         return reverse("ballots:question", args=[self.pk])
+
+    def get_status_display(self) -> str:  # type: ignore[no-redef]
+        """Replace Django's method, because several decisions do not pass or fail together."""
+        if self.decisions and self.status in (self.Status.APPROVED, self.Status.REJECTED):
+            return gettext("%(passed)d of %(total)d passed") % {
+                "passed": self.passed_count,
+                "total": len(self.decisions),
+            }
+        return str(self.Status(self.status).label)
+
+    @property
+    def heading(self) -> str:
+        """The words above what is proposed."""
+        return capfirst(gettext("proposed decisions") if self.decisions else gettext("proposed decision"))
 
     @property
     def topic(self) -> str:

@@ -1,15 +1,17 @@
 """A founder's vote or recusal on a ballot. Only the workflow may write these rows."""
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 import pghistory
 import pghistory.models
 import pgtrigger
 from django.conf import settings
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import Q
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
 
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.text.cleaning import LineField, LongTextField
@@ -19,6 +21,9 @@ if TYPE_CHECKING:
     from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
 
     from applications.models.history_types import VoteHistory
+
+# This is one choice, or a list with a choice for each decision of a written vote that has several.
+Answer = str | list[str]
 
 
 def workflow_only_write_trigger() -> pgtrigger.Trigger:
@@ -95,7 +100,15 @@ class Vote(models.Model):
     ballot = models.ForeignKey("applications.Ballot", models.CASCADE, related_name="votes", verbose_name=_("ballot"))
     founder = models.ForeignKey(Member, models.PROTECT, related_name="votes", verbose_name=_("founder"))
     voter = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, verbose_name=_("cast or recorded by"))
-    choice = models.CharField(_("vote"), max_length=7, choices=Choice)
+    choice = models.CharField(_("vote"), max_length=7, choices=Choice, blank=True)
+    # A vote on several decisions has these in place of `choice`, so that no one answer can pass for the whole.
+    choices = ArrayField(
+        models.CharField(max_length=7, choices=Choice),
+        verbose_name=_("answers, in the order of the decisions"),
+        blank=True,
+        default=list,
+        db_default=[],
+    )
     comment = LongTextField(_("comment"), max_length=2000, blank=True)
     manner = models.CharField(_("manner"), max_length=9, choices=Manner, default=Manner.PAGE)
     decided_on = models.DateField(
@@ -117,7 +130,9 @@ class Vote(models.Model):
         constraints = [
             models.UniqueConstraint(fields=["ballot", "founder"], name="one_vote_a_founder"),
             models.CheckConstraint(
-                condition=Q(choice__in=["for", "against", "abstain"]) | Q(choice="recused", manner="recorded"),
+                condition=Q(choice__in=["for", "against", "abstain"], choices=[])
+                | Q(choice="recused", manner="recorded", choices=[])
+                | Q(choice="", choices__len__gt=1, choices__contained_by=["for", "against", "abstain"]),
                 name="vote_choice_known",
             ),
             models.CheckConstraint(condition=Q(manner__in=["page", "mail_link", "recorded"]), name="vote_manner_known"),
@@ -135,9 +150,33 @@ class Vote(models.Model):
         return f"{self.founder}: {self.get_choice_display()}"
 
     @property
+    def answer(self) -> Answer:
+        """Return the whole vote, as the verbs take it."""
+        return self.choices or self.choice
+
+    def get_choice_display(self) -> str:  # type: ignore[no-redef]
+        """Replace Django's method, so that every page and email that names a vote names all its answers."""
+        return describe_answer(self.answer)
+
+    @property
     def is_recorded(self) -> bool:
         """Return whether the coordinator recorded this vote from paper or a meeting."""
         return self.manner == self.Manner.RECORDED
+
+
+def describe_answer(answer: Answer, separator: str = "; ") -> str:
+    """Return "for", or for several decisions "for – no. 1, 3; against – no. 2"."""
+    if isinstance(answer, str):
+        return str(Vote.Choice(answer).label)
+    return separator.join(
+        f"{choice.label} – {cite_numbers(choice, answer)}" for choice in Vote.CAST if choice in answer
+    )
+
+
+def cite_numbers(wanted: str, values: Sequence[str]) -> str:
+    """Return "no. 1, 3" if the first and the third decision have the wanted value."""
+    numbers = [str(number) for number, value in enumerate(values, start=1) if value == wanted]
+    return gettext("no. %(numbers)s") % {"numbers": ", ".join(numbers)}
 
 
 @pghistory.track(

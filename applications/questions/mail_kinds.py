@@ -2,6 +2,7 @@
 
 from django.urls import reverse
 from django.utils.functional import Promise
+from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -14,6 +15,8 @@ from applications.mail_kinds import (
     end_of_voting,
 )
 from applications.models import Question
+from applications.models.vote import describe_answer
+from applications.questions.agenda import number_decisions
 from applications.questions.emails import CALLS, TEMPLATE_PREFIX
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from cluster_portal.base.dates import short_date
@@ -25,7 +28,29 @@ from members.mail.mail_kinds import name_and_email
 
 def _describe_rule(context: Context) -> str:
     ballot = context["ballot"]
-    return " ".join(describe_what_it_takes(ballot.rule, context["entitled_count"]))
+    separator = "\n" if ballot.decisions else " "
+    return separator.join(describe_what_it_takes(ballot.rule, context["entitled_count"], ballot.decisions))
+
+
+def _describe_proposal(context: Context) -> str:
+    """Put the decisions into the old placeholder, because a reworded email would lack a new one."""
+    question = context["question"]
+    return "\n\n".join([question.text, *map(str, number_decisions(question))])
+
+
+def _introduce_proposal(context: Context) -> str:
+    if context["question"].decisions:
+        return gettext("The proposed decisions, each of which needs an answer")
+    return gettext("The proposed decision")
+
+
+def _describe_results(context: Context) -> str:
+    return "\n\n".join(f"{one}\n{one.result}. {one.votes} {one.rule}" for one in context["decisions"])
+
+
+def _describe_answers(context: Context) -> str:
+    answers = zip(number_decisions(context["question"]), context["stand"].vote.choices, strict=True)
+    return "\n\n".join(f"{decision}\n{capfirst(describe_answer(choice))}" for decision, choice in answers)
 
 
 def _describe_files(context: Context) -> str:
@@ -165,13 +190,16 @@ def _page_path(context: Context) -> str:
 
 TITLE = text_placeholder("title", _("the question’s title"), _("Next year’s budget"), "question.title")
 MEMBER = text_placeholder("member", _("the member whose vote it is"), _("Example"), "founder.name")
-TEXT = text_placeholder("text", _("proposed decision"), _("To approve the budget."), "question.text", required=True)
+TEXT = Placeholder("text", _("proposed decision"), _("To approve the budget."), _describe_proposal, required=True)
 DEADLINE = date_placeholder("deadline", _("the last day of the vote"), "ballot.closes_at")
 QUESTION = (
     TITLE,
     MEMBER,
     TEXT,
     DEADLINE,
+    Placeholder(
+        "proposed", _("the words before one decision or several"), _("The proposed decision"), _introduce_proposal
+    ),
     Placeholder("files", _("a sentence that names the files; may be empty"), "", _describe_files),
     Placeholder("again", _("two words if the question is asked again; may be empty"), "", _mark_repetition),
     Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_repetition),
@@ -194,6 +222,17 @@ RESULT = (
     ),
     *OUTCOME,
 )
+RESULTS = (
+    *(placeholder for placeholder in RESULT if placeholder.name not in ("for", "against", "abstain")),
+    Placeholder("results", _("each decision with its result"), TEXT.example, _describe_results, required=True),
+)
+FOR_MEMBER = (
+    MEMBER,
+    Placeholder("own_vote", _("the member’s own vote and who cast it"), _("for"), _describe_own_vote, required=True),
+    Placeholder("copy", _("how a contact person gets the minutes; may be empty"), "", _describe_getting_minutes),
+    PAGE,
+)
+NEXT_STEP = Placeholder("next", _("what to do next; may be empty"), "", _describe_next_step)
 OWN_BALLOT_PAPER = (TITLE, MEMBER, DEADLINE, VOTE)
 
 
@@ -234,6 +273,7 @@ KINDS = [
         *OWN_BALLOT_PAPER,
         DONE_BY,
         text_placeholder("choice", _("the vote"), _("for"), "stand.vote.get_choice_display", required=True),
+        Placeholder("answers", _("each of several decisions with its answer; may be empty"), "", _describe_answers),
     ),
     _define("vote_withdrawn", _("Written vote: a vote is withdrawn"), *OWN_BALLOT_PAPER, DONE_BY),
     _define("vote_recorded", _("Written vote: a paper vote is recorded"), *OWN_BALLOT_PAPER, *RECORDED),
@@ -264,18 +304,8 @@ KINDS = [
         MEMBER,
         reason=GAVE_ADDRESS,
     ),
-    _define(
-        "ballot_result",
-        _("Written vote: the result"),
-        *RESULT,
-        MEMBER,
-        TEXT,
-        Placeholder(
-            "own_vote", _("the member’s own vote and who cast it"), _("for"), _describe_own_vote, required=True
-        ),
-        Placeholder("copy", _("how a contact person gets the minutes; may be empty"), "", _describe_getting_minutes),
-        PAGE,
-    ),
+    _define("ballot_result", _("Written vote: the result"), *RESULT, TEXT, *FOR_MEMBER),
+    _define("agenda_result", _("Written vote: the results of several decisions"), *RESULTS, *FOR_MEMBER),
     _define(
         "voting_cancelled",
         _("Written vote: cancelled"),
@@ -297,13 +327,8 @@ KINDS = [
         ),
         link_placeholder("desk", _("link: the written votes at the desk"), view_path_getter("admin:questions")),
     ),
-    _define(
-        "voting_closed",
-        _("To the coordinator: the result of a written vote"),
-        *RESULT,
-        Placeholder("next", _("what to do next; may be empty"), "", _describe_next_step),
-        DESK,
-    ),
+    _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, NEXT_STEP, DESK),
+    _define("agenda_closed", _("To the coordinator: the results of several decisions"), *RESULTS, NEXT_STEP, DESK),
     _define(
         "vote_objected",
         _("To the coordinator: a member objects to a paper vote"),

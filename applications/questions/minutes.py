@@ -10,6 +10,7 @@ from django.contrib.admin.models import LogEntry
 from applications.minutes import find_voter_changes, serialise_attributes, serialise_event
 from applications.models import Ballot, Question, Vote
 from applications.models.minutes import MinutesData
+from applications.questions.agenda import count_decisions
 from applications.questions.appointments import find_appointments, find_self_appointed
 from applications.questions.emails import CALLS, series_of
 from applications.questions.roll import is_barred
@@ -33,6 +34,10 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
             "opened_at": question.corrects.ballot.opened_at.isoformat(),
             "reason": question.corrects.cancellation_reason,
         }
+    if question.decisions:
+        # Only the turnout is common to all decisions.
+        for choice in Vote.CAST:
+            del content["count"][choice]
     _add_earlier_deadlines(question.ballot, content["course"])
     _add_who_appointed_voters(question.ballot, content["course"])
     course = [
@@ -42,7 +47,10 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     ]
     return {
         **content,
-        "question": serialise_attributes(question, "title", "text", "electorate", "status", "remarks"),
+        "question": serialise_attributes(
+            question, "title", "text", "electorate", "status", "remarks", "decisions", "passed_count"
+        ),
+        "counts": count_decisions(question.ballot),
         "files": [serialise_attributes(file, "name", "sha256") for file in question.documents],
         "repeats": repeats,
         "corrects": corrects,
@@ -156,5 +164,5 @@ def _discarded_paper_votes(ballot: Ballot) -> list[MinutesData]:
             event = serialise_event("paper_vote_objected", row.objected_at, row.founder, row.voter)
         else:
             continue
-        events.append(event | serialise_attributes(row, "choice", "objection"))
+        events.append(event | {"choice": row.choices or row.choice, "objection": row.objection})
     return events

@@ -18,6 +18,8 @@ from applications.minutes_text import (
 )
 from applications.models import DecisionRule, Minutes, Question, Vote
 from applications.models.minutes import MinutesData
+from applications.models.vote import describe_answer
+from applications.questions.agenda import number_decisions
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from members.models import Member
 
@@ -28,6 +30,15 @@ def word_content(minutes: Minutes) -> MinutesData:
     numbers = content["count"]
     question = Question(**content["question"])
     rule = DecisionRule.from_data(content["rule"])
+    turnout = _describe_turnout(rule, numbers)
+    if question.decisions:
+        grounds = turnout
+        proposal = _agenda_sections(question, content)
+        totals = []
+    else:
+        grounds = describe_votes_and_quorum(numbers, needs_quorum=bool(rule.quorum))
+        proposal = _decision_sections(question, content["files"])
+        totals = [totals_section(numbers, {}, turnout)]
     return {
         "title": _title(question) % {"number": minutes.number},
         "subject": question.title,
@@ -36,18 +47,18 @@ def word_content(minutes: Minutes) -> MinutesData:
         "decision": {
             "heading": pgettext("minutes", "Result"),
             "sentence": f"{describe_outcome(question)}.",
-            "grounds": describe_votes_and_quorum(numbers, needs_quorum=bool(rule.quorum)),
+            "grounds": grounds,
         },
         "sections": [
-            *_decision_sections(question, content["files"]),
+            *proposal,
             *_remarks_section(question),
             {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
             {
                 "heading": _("Quorum and majority"),
-                "sentences": describe_what_it_takes(rule, numbers["entitled"]),
+                "sentences": describe_what_it_takes(rule, numbers["entitled"], question.decisions),
             },
             # The totals come before the votes, which can fill many pages.
-            totals_section(numbers, {}, _describe_turnout(rule, numbers)),
+            *totals,
             timeline_section(content, _describe_event),
             {
                 "heading": pgettext("minutes", "Votes"),
@@ -76,6 +87,18 @@ def _decision_sections(question: Question, files: list[MinutesData]) -> list[Min
     sections: list[MinutesData] = [{"heading": text_heading, "text": question.text}]
     if files:
         sections.append({"heading": files_heading, "files": files})
+    return sections
+
+
+def _agenda_sections(question: Question, content: MinutesData) -> list[MinutesData]:
+    """Return the introduction and the files, if any, and a section for each decision under its result."""
+    sections: list[MinutesData] = []
+    if question.text or content["files"]:
+        sections.append({"heading": _("About the agenda"), "text": question.text, "files": content["files"]})
+    for decision in number_decisions(question, content["counts"]):
+        heading = f"{decision.number}. {decision.result}"
+        sentences = [decision.votes, decision.rule]
+        sections.append({"heading": heading, "text": decision.text, "sentences": sentences, "is_unbroken": True})
     return sections
 
 
@@ -148,7 +171,7 @@ def _describe_event(event: MinutesData) -> str:
     if event.get("is_barred"):
         lines.append(_("This person was one of the coordinator’s staff, and could not vote with this role."))
     if "choice" in event:
-        lines.append(prefix_with_label(_("Recorded vote"), Vote.Choice(event["choice"]).label))
+        lines.append(prefix_with_label(_("Recorded vote"), describe_answer(event["choice"])))
         lines.append(prefix_with_label(_("Recorded by"), person))
     if event.get("objection"):
         lines.append(prefix_with_label(capfirst(_("objection")), event["objection"]))

@@ -6,6 +6,7 @@ from django.shortcuts import render
 from applications.ballot.paper import BallotPaper
 from applications.models import Question
 from applications.models.ballot import FoundersVote
+from applications.questions.agenda import count_decisions, number_decisions
 from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
 from applications.questions.replies import reply_address_of
@@ -27,12 +28,14 @@ def render_question_page(
     names = distinct_names([stand.founder for stand in stands])
     for stand in stands:
         stand.label = names[stand.founder.pk]
+    counts = count_decisions(ballot) if ballot.closed_at else []
     context: dict[str, object] = {
         "question": question,
         "ballot": ballot,
         "is_open": question.is_open,
         "outcome": describe_outcome(question),
-        "rule_words": describe_what_it_takes(ballot.rule, len(stands)),
+        "rule_words": describe_what_it_takes(ballot.rule, len(stands), question.decisions),
+        "decisions": number_decisions(question, counts),
     }
     if question.is_open:
         context["reply_address"] = reply_address_of(question)

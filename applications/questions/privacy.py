@@ -21,7 +21,7 @@ def _erase_from_rolls(user: User) -> None:
     entries.update(address="")
 
 
-VOTE_FIELDS = "written_vote member choice comment manner objection"
+VOTE_FIELDS = "written_vote member choice choices comment manner objection"
 NAMES = {
     "written_vote": Cast(F("ballot__question__title"), TextField(_("written vote"))),
     "member": Cast(F("founder__name"), TextField(_("member"))),

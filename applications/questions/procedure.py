@@ -17,6 +17,7 @@ from applications.models import Minutes, Question, Status, Vote
 from applications.models.minutes import MinutesData
 from applications.procedures import Procedure
 from applications.questions import emails
+from applications.questions.agenda import count_decisions, number_decisions
 from applications.questions.minutes import complete_content
 from applications.questions.minutes_text import word_content
 from applications.questions.roll import rights_of, voting_rights, voting_roles
@@ -96,7 +97,8 @@ class QuestionProcedure(Procedure):
 
     def save_outcome(self, status: Status, closed_at: datetime) -> None:
         """Save the question's status. A decision changes nothing else."""
-        save_fields(self.question, status=Question.Status(status.value))
+        passed_count = sum(count["has_passed"] for count in count_decisions(self.question.ballot))
+        save_fields(self.question, status=Question.Status(status.value), passed_count=passed_count)
 
     def complete_minutes_content(self, content: MinutesData) -> MinutesData:
         """Add the text, the files and the changes of the roll, which must not be deleted yet."""
@@ -110,8 +112,13 @@ class QuestionProcedure(Procedure):
         """Tell each member the result and its own vote, and forget the roll."""
         question = self.question
         emails.recall_emails(question, *emails.ABOUT_OPEN_VOTE)
-        emails.email_members(question, "ballot_result", question.ballot.stands(), minutes=minutes, tally=tally)
-        emails.email_staff(question, "voting_closed", minutes=minutes, tally=tally)
+        # A reworded email about one decision would give one count as the whole, so an agenda has its own kinds.
+        to_members = "agenda_result" if question.decisions else "ballot_result"
+        to_staff = "agenda_closed" if question.decisions else "voting_closed"
+        decisions = number_decisions(question, count_decisions(question.ballot))
+        stands = question.ballot.stands()
+        emails.email_members(question, to_members, stands, minutes=minutes, tally=tally, decisions=decisions)
+        emails.email_staff(question, to_staff, minutes=minutes, tally=tally, decisions=decisions)
         question.roll.all().delete()
 
     def call_new_voters(self) -> bool:

@@ -7,8 +7,10 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from applications.ballot.forms import read_answer
 from applications.ballot.paper import BallotPaper, posted_free_text
 from applications.models import VoteHistory
+from applications.questions.agenda import count_decisions, number_decisions
 from applications.questions.wording import describe_outcome
 from applications.vote_links import VoteLink
 from cluster_portal.base.required import require_not_none
@@ -32,6 +34,7 @@ def refuse_ended_link(request: HttpRequest, paper: BallotPaper, link: VoteLink) 
         context["why"] = describe_outcome(question) or _("The time to vote is over; the result is not here yet.")
         if ballot.closed_at:
             context["tally"] = ballot.tally()
+            context["decisions"] = number_decisions(question, count_decisions(ballot))
         next_vote = question.next_vote
         if next_vote and next_vote.ballot.entitled.contains(paper.founder):
             context["next_vote"] = next_vote
@@ -55,7 +58,7 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
     since = timezone.now() - SECOND_PRESS_WITHIN
     ballot = paper.subject.ballot
     vote = ballot.votes.filter(founder=paper.founder).first()
-    choice = request.POST.get("choice")
+    choice = read_answer(request.POST, ballot.decisions)
     words = posted_free_text(request).split()
     if vote is None:
         earlier = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.founder.pk)
@@ -64,7 +67,7 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
     elif vote.is_recorded:
         if vote.objected_at and not choice and vote.objection.split() == words:
             return _("The coordinator is being notified. The recorded vote no longer counts.")
-    elif vote.cast_at > since and (vote.voter, vote.choice, vote.comment.split()) == (paper.person, choice, words):
+    elif vote.cast_at > since and (vote.voter, vote.answer, vote.comment.split()) == (paper.person, choice, words):
         return _("You have voted. Thank you.")
     return ""
 

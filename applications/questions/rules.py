@@ -22,6 +22,11 @@ class NamedRule(TextChoices):
     UNANIMITY = Majority.UNANIMITY.value, _("Everybody in favour")
 
 
+def name_majority(majority: str) -> str:
+    """Return the short sentence that stands under one of several decisions."""
+    return _("Needed to pass: %(rule)s.") % {"rule": NamedRule(majority).label.lower()}
+
+
 def build_rule(majority: str, last_day: date, *, has_quorum: bool = True) -> DecisionRule:
     """Return the unsaved rule of a written vote that opens today."""
     days = (last_day - timezone.localdate()).days

@@ -10,6 +10,7 @@ from applications.ballot.authentication import View
 from applications.ballot.paper import BallotPaper
 from applications.ballot.views import find_minutes_or_404, minutes_response, object_to_vote, vote_view, withdraw_view
 from applications.models import Question
+from applications.questions.agenda import number_decisions
 from applications.questions.own_votes import awaited_votes, own_stands
 from applications.questions.page import render_question_page
 from applications.questions.permissions import active_members_of, may_read_question
@@ -51,7 +52,11 @@ def printable_paper(request: HttpRequest, pk: int) -> HttpResponseBase:
     question = _readable_question_or_404(request, pk)
     if not question.is_open:
         return redirect(question)
-    context = {"question": question, "reply_address": reply_address_of(question)}
+    context = {
+        "question": question,
+        "decisions": number_decisions(question),
+        "reply_address": reply_address_of(question),
+    }
     return render(request, "applications/questions/printable_paper.html", context)
 
 

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from applications.exceptions import NotEntitled, Refused
 from applications.models import Ballot, Question, QuestionFile, Status, Vote
 from applications.models.application import end_of_day
-from applications.models.question import ABANDONED
+from applications.models.question import ABANDONED, DECISION_LENGTH, MOST_DECISIONS, Decision
 from applications.questions import emails
 from applications.questions.electorate import members_of_electorate
 from applications.questions.permissions import may_manage_questions
@@ -34,6 +34,7 @@ from applications.workflow.transitions import (
     verb,
 )
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, Representative, User
@@ -46,6 +47,15 @@ def validate_last_day(day: date) -> None:
     """Raise ValidationError unless a vote that opens today can end on this day."""
     if not 1 <= (day - timezone.localdate()).days <= MOST_VOTING_DAYS:
         raise ValidationError(_("Choose a day from tomorrow to %(days)d days ahead.") % {"days": MOST_VOTING_DAYS})
+
+
+def validate_decisions(decisions: Sequence[Decision]) -> None:
+    """Raise ValidationError unless there are no decisions, or several within the limits."""
+    if len(decisions) == 1:
+        raise ValidationError(_("Write a second decision, or move this one to “Proposed decision”."))
+    if len(decisions) > MOST_DECISIONS or not all(0 < len(one["text"]) <= DECISION_LENGTH for one in decisions):
+        message = _("Write up to %(count)d decisions, each of up to %(length)d characters.")
+        raise ValidationError(message % {"count": MOST_DECISIONS, "length": DECISION_LENGTH})
 
 
 def lock_electorate() -> None:
@@ -68,22 +78,31 @@ def open_question(
     is_example: bool = False,
     corrects: Question | None = None,
     reason: str = "",
+    decisions: Sequence[Decision] = (),
 ) -> Question:
     """Put a proposed decision to the founders or to all active members, and email them. `majority` is a `NamedRule`.
 
     If a question was opened with this `token` already, return that one and change nothing. The open vote that this one
     `corrects` is cancelled for the given `reason`.
+
+    With several `decisions`, the text is an optional introduction, and `majority` is not used.
     """
     _require_manager(by)
     lock_electorate()
     token = token or uuid4()
     if opened := Question.objects.filter(token=token).first():
         return opened
-    if electorate not in Question.Electorate.values or majority not in NamedRule.values:
+    majorities = {majority, *(decision["majority"] for decision in decisions)}
+    if electorate not in Question.Electorate.values or not majorities.issubset(NamedRule.values):
         raise Refused(_("Choose who votes, and by which rule."))
+    decisions = [Decision(text=clean_line(one["text"]), majority=one["majority"]) for one in decisions]
+    validate_or_refuse(validate_decisions, decisions)
+    if not decisions:
+        text = require_non_blank_text(text, _("Write the proposed decision and its title."))
     question = Question(
         title=require_non_blank_text(title, _("Write the proposed decision and its title.")),
-        text=require_non_blank_text(text, _("Write the proposed decision and its title.")),
+        text=text,
+        decisions=decisions,
         electorate=electorate,
         token=token,
         is_example=is_example,
@@ -124,6 +143,7 @@ def ask_again(question: Question, by: User, last_day: date) -> Question:
     repeated = Question(
         title=earlier.title,
         text=earlier.text,
+        decisions=earlier.decisions,
         electorate=earlier.electorate,
         is_example=earlier.is_example,
         repeats=earlier,

@@ -93,7 +93,9 @@ def record_outcome(subject: Subject, ballot: Ballot) -> None:
     A ballot that has run out is closed as of its end time, however late the scheduled task runs. A ballot that ends on
     31 December therefore belongs to that year. The caller must hold the row lock on the subject.
     """
-    tally = ballot.tally()
+    tallies = ballot.tallies()
+    # A ballot on several decisions is approved if any of them is.
+    tally = next((one for one in tallies if one.passes), tallies[0])
     closed_at = min(timezone.now(), ballot.ends_at)
     record_action_time(closed_at)
     result = Ballot.Outcome(tally.if_closed_now)

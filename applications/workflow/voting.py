@@ -5,7 +5,7 @@ On a question, the "founder" is any entitled member. A person can vote for sever
 with `member`, or with the emailed link.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import date
 
 from django.core.files.base import ContentFile
@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from applications import emails
 from applications.exceptions import LinkSpent, NotEntitled, Refused
 from applications.models import Application, Ballot, Recusal, Scan, Status, Subject, Vote
+from applications.models.vote import Answer
 from applications.procedures import procedure_of
 from applications.vote_links import VoteLink
 from applications.workflow.balloting import OUTCOME_STATUSES, being_counted_message, update_early_closing
@@ -34,7 +35,7 @@ from members.models import Member, User
 def cast_vote(
     application: Subject,
     by: User,
-    choice: str,
+    choice: Answer,
     comment: str = "",
     *,
     link: VoteLink | None = None,
@@ -48,12 +49,26 @@ def cast_vote(
     """
     ballot = application.ballot
     founder = require_founder_able_to_vote(ballot, by, link, member)
-    if choice not in Vote.CAST:
-        raise Refused(_("Choose for, against or abstain."))
+    _check_answer(ballot, choice, Vote.CAST, _("Choose for, against or abstain."))
     vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return vote
+
+
+def _check_answer(ballot: Ballot, answer: Answer, allowed: Collection[str], prompt: str) -> None:
+    """Refuse anything but one allowed choice for each of the ballot's decisions."""
+    if not ballot.decisions:
+        if answer not in allowed:
+            raise Refused(prompt)
+    elif isinstance(answer, str) or len(answer) != len(ballot.decisions) or not set(answer).issubset(allowed):
+        raise Refused(_("Choose for, against or abstain for each decision."))
+
+
+def _answer_columns(answer: Answer) -> dict[str, Answer]:
+    if isinstance(answer, str):
+        return {"choice": answer}
+    return {"choices": answer}
 
 
 def _voting_manner(link: VoteLink | None) -> Vote.Manner:
@@ -65,7 +80,7 @@ def write_vote(
     ballot: Ballot,
     founder: Member,
     by: User,
-    choice: str,
+    choice: Answer,
     manner: str,
     *,
     comment: str = "",
@@ -76,7 +91,7 @@ def write_vote(
     """Save the founder's vote, overwriting every field of an earlier vote, including any objection to it."""
     values = {
         "voter": by,
-        "choice": choice,
+        **_answer_columns(choice),
         "manner": manner,
         "cast_at": timezone.now(),
         "comment": comment,
@@ -193,7 +208,7 @@ def why_cannot_record_votes(subject: Subject) -> str:
 def record_votes(
     application: Subject,
     by: User,
-    choices: Mapping[Member, str],
+    choices: Mapping[Member, Answer],
     decided_on: date,
     reference: str,
     scan: tuple[str, str, ContentFile] | None = None,
@@ -228,10 +243,9 @@ def record_votes(
     for founder, choice in choices.items():
         if founder not in recordable:
             raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
-        if choice not in procedure_of(application).recordable_choices:
-            raise Refused(_("Choose how the founder voted."))
+        _check_answer(ballot, choice, procedure_of(application).recordable_choices, _("Choose how the founder voted."))
         same_vote = earlier_votes.filter(
-            founder=founder, choice=choice, objected_at=None, decided_on=decided_on, reference=reference
+            founder=founder, objected_at=None, decided_on=decided_on, reference=reference, **_answer_columns(choice)
         ).first()
         if same_vote is None:
             vote = write_vote(

@@ -3,7 +3,7 @@
 //
 // A section has a heading and any of: `facts` (pairs of label and text), `labels` with `figures` (one row of numbers),
 // `columns` with `votes` (for each member: names, vote, lines), `text` (with its line breaks), `files` (each with
-// `name` and `sha256`), `sentences`.
+// `name` and `sha256`), `sentences`. With `is_unbroken`, it stays on one page.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
@@ -95,7 +95,8 @@
 // A row stays on one page, unless it is so long that this would leave much of a page empty.
 #let is-long(text) = text.len() > 900 or text.matches("\n").len() > 15
 #let votes(columns, rows) = table(
-  columns: (1fr, 33mm, 1.6fr),
+  // The answers to several decisions, which cite their numbers, need more room.
+  columns: (1fr, if rows.any(row => row.at(1).contains(regex("\\d"))) { 46mm } else { 33mm }, 1.6fr),
   stroke: (_, y) => (bottom: hairline),
   inset: (x, y) => (left: if x == 0 { 0pt } else { 6pt }, right: 6pt, y: 5pt),
   table.header(..columns.map(column => text(size: 9pt, fill: muted, column))),
@@ -106,7 +107,7 @@
         block(spacing: 0.62em, text(size: 9pt, fill: muted, fitted(name)))
       }
     },
-    text(weight: 600, vote),
+    text(weight: 600, lines(vote)),
     details.map(lines).join(linebreak()),
   ).map(table.cell.with(breakable: is-long(details.sum(default: ""))))).flatten(),
 )
@@ -159,7 +160,9 @@
   if "sentences" in section { par(section.sentences.join(" ")) }
 }
 
-#for section in data.sections.slice(0, -1) { show-section(section) }
+#for section in data.sections.slice(0, -1) {
+  if "is_unbroken" in section { block(breakable: false, above: 2em, show-section(section)) } else { show-section(section) }
+}
 // The signatures stay with the closing remarks, so that nobody signs an empty page.
 #block(breakable: false, above: 2em, {
   show-section(data.sections.last())

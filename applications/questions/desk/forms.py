@@ -18,9 +18,9 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.desk.steps.base import date_picker_field, textarea_field
 from applications.models import Question
-from applications.models.question import TEXT_LENGTH, TITLE_LENGTH
+from applications.models.question import DECISION_LENGTH, MOST_DECISIONS, TEXT_LENGTH, TITLE_LENGTH, Decision
 from applications.questions.rules import NamedRule
-from applications.questions.workflow import validate_last_day
+from applications.questions.workflow import validate_decisions, validate_last_day
 from cluster_portal.base.forms.editing import copy_data_with_value
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line, clean_text
@@ -29,6 +29,7 @@ from cluster_portal.base.uploads.documents import DocumentsField
 
 CHOOSE_LAST_DAY = _("Choose the last day of voting.")
 WRITE_THE_REASON = _("Write the reason; those who vote will read it.")
+DECISION_NUMBERS = range(1, MOST_DECISIONS + 1)
 RULE_HINTS = {
     NamedRule.SIMPLE: _("Usual for a budget or a fee. Abstentions count for neither side."),
     NamedRule.TWO_THIRDS: _("Usual for changing the statutes. Abstaining has the effect of voting against."),
@@ -90,11 +91,55 @@ class QuestionForm(Prompts, forms.Form):
     )
 
     def __init__(self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None) -> None:
-        """State the limits of the files."""
+        """State the limits of the files, and add the fields for several decisions."""
         super().__init__(data, files)
         self.fields["files"].help_text = gettext(
             "PDF, documents, workbooks or slides: at most %(count)d, up to %(size)s each."
         ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
+        self.shared_names = list(self.fields)
+        for number in DECISION_NUMBERS:
+            self._add_decision_fields(number)
+        self.prompt_fields()
+        self.fields["text"].required = not any(clean_line(text.data or "") for text, _rule in self.decision_fields)
+
+    def _add_decision_fields(self, number: int) -> None:
+        self.fields[f"decision_{number}"] = forms.CharField(
+            label=gettext("Decision no. %(number)d") % {"number": number},
+            required=False,
+            max_length=DECISION_LENGTH,
+            # The style sheet tells an empty field by its placeholder.
+            widget=forms.Textarea(attrs={"rows": 2, "placeholder": " "}),
+        )
+        self.fields[f"majority_{number}"] = forms.ChoiceField(
+            label=gettext("What it takes to pass no. %(number)d") % {"number": number},
+            required=False,
+            choices=NamedRule.choices,
+        )
+
+    @property
+    def decision_fields(self) -> list[tuple[forms.BoundField, forms.BoundField]]:
+        return [(self[f"decision_{number}"], self[f"majority_{number}"]) for number in DECISION_NUMBERS]
+
+    @property
+    def has_decisions(self) -> bool:
+        return any(text.value() for text, _majority in self.decision_fields)
+
+    def clean(self) -> None:
+        """Gather the decisions that were written into one list."""
+        decisions = {}
+        for number in DECISION_NUMBERS:
+            # A sentence that is pasted from an agenda brings its number.
+            text = clean_line(self.cleaned_data.pop(f"decision_{number}", "")).removeprefix(f"{number}. ")
+            majority = self.cleaned_data.pop(f"majority_{number}", "") or NamedRule.SIMPLE
+            if text:
+                decisions[number] = Decision(text=text, majority=majority)
+        self.cleaned_data["decisions"] = list(decisions.values())
+        if self.errors:
+            return
+        try:
+            validate_decisions(self.cleaned_data["decisions"])
+        except forms.ValidationError as error:
+            self.add_error(f"decision_{min(decisions)}", error)
 
     def clean_title(self) -> str:
         """Return the title as it will be stored, so that the preview is exact."""
@@ -122,6 +167,7 @@ class QuestionForm(Prompts, forms.Form):
             "token": question.token,
             "title": question.title,
             "text": question.text,
+            "decisions": question.decisions,
             "files": [(file.name, file.sha256) for file in question.documents],
             "electorate": question.electorate,
             "last_day": question.ballot.last_day,
@@ -162,6 +208,9 @@ class CorrectionForm(QuestionForm):
             "electorate": earlier.electorate,
             "majority": earlier.ballot.rule.threshold,
         }
+        for number, decision in enumerate(earlier.decisions, start=1):
+            self.initial[f"decision_{number}"] = decision["text"]
+            self.initial[f"majority_{number}"] = decision["majority"]
         if earlier.ballot.last_day > timezone.localdate():
             self.initial["last_day"] = earlier.ballot.last_day
         if not self.is_bound:

@@ -35,7 +35,8 @@ def history_entries(question: Question) -> list[HistoryEntry]:
 def _describe_question_row(row: QuestionHistory) -> Description:
     if row.status == Question.Status.VOTING:
         return _("The written vote was opened"), ""
-    return describe_outcome(Question(status=row.status)), row.cancellation_reason
+    question = Question(status=row.status, decisions=row.decisions, passed_count=row.passed_count)
+    return describe_outcome(question), row.cancellation_reason
 
 
 def _describe_vote_row(row: VoteHistory) -> Description:

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Question
 from applications.models.application import end_of_day
 from applications.questions import workflow
+from applications.questions.agenda import number_decisions
 from applications.questions.desk.forms import (
     CHOOSE_LAST_DAY,
     CorrectionForm,
@@ -69,6 +70,7 @@ class OpeningStep(Step[Question]):
     def describe_ballot(self, majority: str, *, has_quorum: bool) -> list[str]:
         """Say in numbers who votes, what it takes to pass, and who is asked by email."""
         entitled = self.members.count()
+        rule = build_rule(majority, suggest_last_day(), has_quorum=has_quorum)
         values = {
             "electorate": self.record.get_electorate_display(),
             "entitled": entitled,
@@ -77,7 +79,7 @@ class OpeningStep(Step[Question]):
         }
         sentences = [
             gettext("Who votes: %(electorate)s (%(entitled)d).") % values,
-            *describe_what_it_takes(build_rule(majority, suggest_last_day(), has_quorum=has_quorum), entitled),
+            *describe_what_it_takes(rule, entitled, self.record.decisions),
             gettext("Members that get an email with a link to vote: %(emailed)d of %(entitled)d.") % values,
         ]
         if self.reach.invited:
@@ -112,7 +114,12 @@ class OpenQuestion(OpeningStep):
         self.form = form
         self.corrects = corrects
         written = form.cleaned_data
-        question = Question(title=written["title"], text=written["text"], electorate=written["electorate"])
+        question = Question(
+            title=written["title"],
+            text=written["text"],
+            decisions=written["decisions"],
+            electorate=written["electorate"],
+        )
         super().__init__(data, question, user, written["last_day"])
 
     def obstacles(self) -> list[str]:
@@ -164,7 +171,12 @@ class OpenQuestion(OpeningStep):
         namesakes = Question.objects.filter(status=Question.Status.VOTING, title__iexact=self.record.title)
         if self.corrects:
             namesakes = namesakes.exclude(pk=self.corrects.pk)
-        return {"form": self.form, "files": self.form.keep_files(), "namesake": namesakes.first()}
+        return {
+            "form": self.form,
+            "decisions": number_decisions(self.record),
+            "files": self.form.keep_files(),
+            "namesake": namesakes.first(),
+        }
 
 
 class AskAgain(OpeningStep):

@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from applications.counting import Result, Tally
 from applications.desk.overview import emails_card_context, tally_figures, timeline_entries
 from applications.models import Minutes, Question
+from applications.questions.agenda import Count, count_decisions, number_decisions
 from applications.questions.desk.log import history_entries
 from applications.questions.desk.reach import present_reach_context
 from applications.questions.desk.votes_card import load_member_rows, tally_rows, votes_card_context
@@ -26,15 +27,20 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
     rows = load_member_rows(ballot)
     tally = tally_rows(ballot, rows)
     figures = tally_figures(tally)
+    counts = count_decisions(ballot)
+    if counts:
+        # Only the turnout is common to all decisions.
+        figures = figures[:1]
     if not ballot.rule.quorum:
         figures[0] = replace(figures[0], line="")
     context = {
         "question": question,
         "ballot": ballot,
         "outcome": describe_outcome(question),
-        "forecast": _describe_forecast(tally),
+        "forecast": _describe_forecast(tally, counts),
+        "decisions": number_decisions(question, counts),
         "figures": figures,
-        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled),
+        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled, question.decisions),
         "timeline": Timeline(request, question, timeline_entries(history_entries(question))),
         **votes_card_context(request, ballot, rows),
         **emails_card_context(question.topic),
@@ -48,14 +54,17 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
     return desk.show(request, "admin/applications/question/overview.html", question.title, **context)
 
 
-def _describe_forecast(tally: Tally) -> str:
+def _describe_forecast(tally: Tally, counts: list[Count]) -> str:
     if not tally.voted:
         return _("There are no votes to count yet.")
-    if tally.if_closed_now == Result.APPROVED:
+    if tally.if_closed_now == Result.INQUORATE:
+        return _("Too few have voted so far.")
+    if counts:
+        numbers = {"passed": sum(count["has_passed"] for count in counts), "total": len(counts)}
+        return _("With the votes so far, %(passed)d of %(total)d decisions would pass.") % numbers
+    if tally.passes:
         return _("With the votes so far, the decision would pass.")
-    if tally.if_closed_now == Result.REJECTED:
-        return _("With the votes so far, the decision would not pass.")
-    return _("Too few have voted so far.")
+    return _("With the votes so far, the decision would not pass.")
 
 
 def _result_context(question: Question) -> dict[str, object]:

@@ -9,10 +9,12 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from applications.ballot.forms import ask_each_decision, choice_field_names, read_answer
 from applications.desk.steps.recording import StepFromPaper
 from applications.exceptions import Refused
 from applications.models import Question, Vote, VoteHistory
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
+from applications.models.vote import describe_answer
 from applications.procedures import procedure_of
 from applications.questions import workflow
 from applications.questions.desk.steps import QuestionStep
@@ -76,7 +78,6 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
     verb = voting.record_votes
     title = _("Record a paper vote")
     prompts = {**StepFromPaper.prompts, "choice": _("Choose for, against or abstain.")}
-    field_order = ["member", "choice"]
 
     choice = forms.ChoiceField(
         label=capfirst(_("vote")),
@@ -85,8 +86,10 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
     )
 
     def __init__(self, *args: object, record: Question, **kwargs: object) -> None:
-        """Word the hints for one member's paper."""
+        """Ask for every decision, and word the hints for one member's paper."""
         super().__init__(*args, record=record, **kwargs)
+        ask_each_decision(self, record.decisions)
+        self.order_fields(["member", *choice_field_names(record.decisions)])
         self.fields["member"].help_text = gettext("Only active members that have not voted in the portal are listed.")
         self.fields["reference"].help_text = gettext("For example, “The director’s letter no. 12”.")
         limits = gettext("PDF, picture or signed document, at most %(size)s.")
@@ -112,6 +115,8 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
             gettext("The vote counts, and replaces any earlier paper vote. The minutes say who recorded it."),
             gettext("The member is told, if email reaches it. It can change the vote or object until voting ends."),
         ]
+        if self.record.decisions:
+            sentences.append(gettext("Record a decision that is left unmarked as an abstention."))
         if self.record.ballot.closes_at - timezone.now() < TIME_TO_OBJECT_TO_RECORDED:
             sentences.append(gettext("That is little time to object, so you may want to extend the vote first."))
         return Preview(sentences)
@@ -119,10 +124,9 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
     def take(self, by: User) -> str:
         """Record the vote, and repeat it in the message, so that a slip is noticed."""
         data = self.cleaned_data
-        self.verb(
-            self.record, by, {data["member"]: data["choice"]}, data["decided_on"], data["reference"], data["scan"]
-        )
-        recorded = {"member": data["member"], "choice": Vote.Choice(data["choice"]).label}
+        answer = read_answer(data, self.record.decisions)
+        self.verb(self.record, by, {data["member"]: answer}, data["decided_on"], data["reference"], data["scan"])
+        recorded = {"member": data["member"], "choice": describe_answer(answer)}
         return gettext("%(member)s: the vote “%(choice)s” is recorded.") % recorded
 
 

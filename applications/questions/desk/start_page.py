@@ -2,7 +2,8 @@
 
 from datetime import datetime, timedelta
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import Exists, F, Func, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast
 from django.db.models.lookups import LessThan
 from django.utils import timezone
 from django.utils.translation import gettext, pgettext_lazy
@@ -25,6 +26,7 @@ from members.people.contact_persons import uninvited_members_without_owner, with
 PAGE = "admin:question"
 # The portal cannot know when minutes are signed or a question is given up, so such a to-do item ends by itself.
 TO_DO_FOR = timedelta(days=30)
+RESULT_COLUMNS = {name: name for name in ("status", "decisions", "passed_count")}
 OBJECTIONS = Vote.objects.filter(ballot=OuterRef("ballot"), objected_at__isnull=False)
 
 
@@ -61,11 +63,14 @@ def _describe_time_for_paper(row: Row) -> str:
 
 
 def _describe_result(row: Row) -> str:
-    return join_with_dots(describe_outcome(Question(status=row.details["status"])), row.age)
+    return join_with_dots(describe_outcome(Question(**row.details)), row.age)
 
 
 def _search_questions(term: str) -> QuerySet[Question]:
-    questions = Question.objects.annotate(words=normalised_text_expression("title", "text"))
+    decisions = Func("decisions", Value("$[*].text"), function="jsonb_path_query_array", output_field=TextField())
+    questions = Question.objects.annotate(
+        words=normalised_text_expression("title", "text", Cast(decisions, TextField()))
+    )
     return questions.filter(Q(words__contains=normalised_text_expression(Value(term))))
 
 
@@ -139,7 +144,7 @@ WAITING = [
         moment="ballot__closed_at",
         row_title=_("Have the minutes signed: %(name)s"),
         describe=_describe_result,
-        details={"status": "status"},
+        details=RESULT_COLUMNS,
         icon="file-text",
     ),
 ]
@@ -178,8 +183,8 @@ SEARCHED = [
         area=DeskArea.APPLICATIONS,
         label="title",
         moment="ballot__opened_at",
-        describe=lambda row: join_with_dots(Question.Status(row.details["status"]).label, day_in_words(row.day)),
-        details={"status": "status"},
+        describe=lambda row: join_with_dots(Question(**row.details).get_status_display(), day_in_words(row.day)),
+        details=RESULT_COLUMNS,
         icon="vote",
     )
 ]

@@ -36,11 +36,9 @@ class MemberRow:
     is_disputed: bool
 
     @property
-    def counted_choice(self) -> str | None:
-        """The choice, unless the member has objected to it."""
-        if self.is_disputed:
-            return None
-        return self.choice
+    def is_counted(self) -> bool:
+        """Whether the member has a vote to which it has not objected."""
+        return self.manner is not None and not self.is_disputed
 
 
 def load_member_rows(ballot: Ballot) -> list[MemberRow]:
@@ -56,9 +54,11 @@ def load_member_rows(ballot: Ballot) -> list[MemberRow]:
 
 def tally_rows(ballot: Ballot, rows: list[MemberRow]) -> Tally:
     """Count the votes as closing the ballot would."""
+    if ballot.decisions:
+        return ballot.tally()
     return tally_votes(
         founders=len(rows),
-        choices=[row.counted_choice for row in rows if row.counted_choice],
+        choices=[row.choice for row in rows if row.choice and row.is_counted],
         quorum=ballot.rule.quorum,
         threshold=ballot.rule.threshold,
         quorum_is_exclusive=ballot.rule.quorum_is_exclusive,
@@ -70,7 +70,7 @@ def votes_card_context(request: HttpRequest, ballot: Ballot, rows: list[MemberRo
     disputed = [row for row in rows if row.is_disputed]
     groups = {
         "": (_("All"), rows),
-        "missing": (_("Have not voted"), [row for row in rows if not row.counted_choice]),
+        "missing": (_("Have not voted"), [row for row in rows if not row.is_counted]),
         "comments": (_("With comments"), [row for row in rows if row.comment]),
         "disputed": (_("Disputed"), disputed),
     }
@@ -90,5 +90,5 @@ def votes_card_context(request: HttpRequest, ballot: Ballot, rows: list[MemberRo
             if group or name == chosen
         ],
         "disputed_count": len(disputed),
-        "has_paper_votes": any(row.counted_choice and row.manner == Vote.Manner.RECORDED for row in rows),
+        "has_paper_votes": any(row.is_counted and row.manner == Vote.Manner.RECORDED for row in rows),
     }

@@ -71,3 +71,16 @@ def recipients(question, kind):
 def link_in(email):
     """Return the vote link in an email."""
     return VoteLink.from_token(re.search(r"/(?:nuoroda|link)/([^/\s]+)/", email.content.text)[1])
+
+
+AGENDA = [
+    {"text": "Patvirtinti metinę veiklos ataskaitą.", "majority": "simple_majority"},
+    {"text": "Patvirtinti finansinių ataskaitų rinkinį.", "majority": "simple_majority"},
+    {"text": "Patvirtinti kitų metų sąmatą.", "majority": "simple_majority"},
+    {"text": "Pakeisti įstatus.", "majority": "two_thirds_of_cast"},
+]
+
+
+def marked(choices):
+    """Return the form data of a vote on several decisions. None leaves a decision unanswered."""
+    return {f"choice_{number}": choice for number, choice in enumerate(choices, start=1) if choice}

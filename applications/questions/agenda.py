@@ -1,0 +1,65 @@
+"""A question's several decisions as pages, emails and minutes show them. A question with one decision has none."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import zip_longest
+
+from django.utils.translation import gettext as _
+
+from applications.models import Ballot, Question
+from applications.questions.rules import name_majority
+
+# This is one decision's count, as the minutes store it.
+Count = dict[str, int]
+
+
+@dataclass(frozen=True)
+class NumberedDecision:
+    """A decision, with its count if the reader may see that."""
+
+    question: Question
+    number: int
+    text: str
+    majority: str
+    count: Count | None
+
+    def __str__(self) -> str:
+        """Return the text with its number."""
+        return f"{self.number}. {self.text}"
+
+    @property
+    def rule(self) -> str:
+        """The sentence that names the majority."""
+        return name_majority(self.majority)
+
+    @property
+    def votes(self) -> str:
+        """The sentence with the numbers of votes. It is empty without a count."""
+        if self.count is None:
+            return ""
+        return _("For – %(for)d, against – %(against)d, abstained – %(abstain)d.") % self.count
+
+    @property
+    def result(self) -> str:
+        """Whether the decision passed, or that there was no quorum. It is empty until the vote is counted."""
+        if self.count is None or self.question.status in (Question.Status.VOTING, Question.Status.CANCELLED):
+            return ""
+        if self.question.status == Question.Status.LAPSED:
+            return _("No quorum")
+        return _("The decision passed") if self.count["has_passed"] else _("The decision did not pass")
+
+
+def count_decisions(ballot: Ballot) -> list[Count]:
+    if not ballot.decisions:
+        return []
+    return [
+        {"for": tally.for_, "against": tally.against, "abstain": tally.abstain, "has_passed": tally.passes}
+        for tally in ballot.tallies()
+    ]
+
+
+def number_decisions(question: Question, counts: Sequence[Count] = ()) -> list[NumberedDecision]:
+    return [
+        NumberedDecision(question, number, decision["text"], decision["majority"], count)
+        for number, (decision, count) in enumerate(zip_longest(question.decisions, counts), start=1)
+    ]
