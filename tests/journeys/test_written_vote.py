@@ -1,4 +1,4 @@
-"""Browser test of a yearly meeting in writing, from the desk through real emails to the minutes."""
+"""Browser tests of a yearly meeting in writing, from the desk through real emails to the minutes."""
 
 import re
 
@@ -6,7 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from applications.models import Question
+from applications.workflow.voting import cast_vote
 from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import OutgoingMail
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories, pdf
@@ -134,3 +136,45 @@ def test_a_report_a_budget_and_fees_are_put_to_all_members(
 
     desk.page.reload()
     assert fetch(desk, "Atverti protokolą") == minutes
+
+
+def test_twenty_five_members_vote_on_a_whole_agenda_at_once(
+    committed, person, inbox, coordinator, settings, live_server
+):
+    settings.SITE_URL = live_server.url
+    ona, *others = [questions.member_with_owner().owner for _member in range(25)]
+    desk = Hand(person(coordinator.email))
+    write_question(desk, "Metinis susirinkimas", "")
+    desk.page.get_by_text("Keli sprendimai").click()
+    expect(desk.page.locator("[name=decision_3]")).to_be_hidden()
+    for number, decision in enumerate(questions.AGENDA, start=1):
+        desk.page.fill(f"[name=decision_{number}]", decision["text"])
+        desk.page.select_option(f"[name=majority_{number}]", decision["majority"])
+    expect(desk.page.locator("#id_majority")).to_be_hidden()
+    desk.page.keyboard.press("Tab")
+    assert faults(desk.page) == []
+    preview_and_open(desk, "bent 13 iš 25", "4. Pakeisti įstatus.", "du trečdaliai")
+
+    phone = Hand(person(width=360))
+    follow_email(phone, inbox, ona, "Prašome balsuoti")
+    assert faults(phone.page) == []
+    for decision in questions.AGENDA:
+        phone.page.get_by_role("group", name=decision["text"]).get_by_label("Už").check()
+    phone.press("button", "Balsuoti")
+    follow_email(phone, inbox, ona, "Balsavimo patvirtinimas")
+    expect(phone.page.locator("main")).to_contain_text("už – Nr. 1, 2, 3, 4")
+
+    # 16 of 25 are a majority, but one short of two thirds.
+    question = Question.objects.get()
+    for voter, choice in zip(others, ["for"] * 15 + ["against"] * 9, strict=True):
+        cast_vote(question, voter, ["for", "for", choice, choice])
+    questions.closed(question)
+
+    reader = Hand(person(ona.email, 360))
+    follow_email(reader, inbox, ona, "3 iš 4")
+    assert OutgoingMail.objects.filter(to=ona.email, topic=question.topic).count() == 3
+    assert faults(reader.page) == []
+    text = " ".join(pdf.text(fetch(reader, "Lietuvių kalba")).split())
+    assert "3. Sprendimas priimtas Patvirtinti kitų metų sąmatą. Už – 16, prieš – 9" in text
+    assert "4. Sprendimas nepriimtas Pakeisti įstatus. Už – 16, prieš – 9" in text
+    assert text.count("prieš – Nr. 3, 4") == 9

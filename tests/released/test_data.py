@@ -16,7 +16,7 @@ from django.utils import translation
 from lxml import html
 
 from applications.minutes_text import build_minutes_text
-from applications.models import DecisionRule, Minutes
+from applications.models import DecisionRule, Minutes, Question
 from applications.workflow import voting
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
@@ -295,6 +295,14 @@ def _check_that_fees_can_be_charged() -> None:
     assert notice.number in desk.get(f"/admin/log/?of=members.member:{fee.member_id}").text
 
 
+def _check_that_open_votes_close_as_before() -> None:
+    results = {}
+    for question in Question.objects.filter(status="voting"):
+        content = questions.closed(question).minutes.get().content
+        results[question.pk] = (content["outcome"], content["count"]["for"], content["count"]["entitled"])
+    assert results == {2: ("inquorate", 0, 17), 4: ("inquorate", 1, 17), 5: ("inquorate", 0, 19)}
+
+
 def _check_that_a_question_can_be_decided() -> None:
     """Check that an earlier member's representative votes, and that the rule for admissions stays."""
     rule = DecisionRule.current()
@@ -388,6 +396,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_that_fees_can_be_charged()
             else:
                 _check_what_came_with_1_2_0()
+            if version == "1.5.0":
+                _check_that_open_votes_close_as_before()
             _check_that_a_question_can_be_decided()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
