@@ -62,6 +62,7 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
                 voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
             messages.success(request, _vote_success_message(choice))
             closed = Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first()
+            # Several decisions have no one outcome, and the next page gives their results.
             if closed and not decisions:
                 messages.info(
                     request, gettext("Voting has closed: %(outcome)s.") % {"outcome": closed.outcome_in_words}

@@ -66,7 +66,8 @@ class Question(MayBeExample, models.Model):
     text = LongTextField(_("proposed decision"), max_length=TEXT_LENGTH)
     # This list of `Decision` is empty if the text is the only decision. Otherwise the text introduces it.
     decisions = models.JSONField(_("proposed decisions"), blank=True, default=list, db_default=[])
-    # Several decisions have the status "approved" if any has passed. Lists and the log say how many without counting.
+    # Lists and the log say how many of the `decisions` passed without counting again. If any did, the status is
+    # "approved".
     passed_count = models.PositiveSmallIntegerField(default=0, db_default=0)
     electorate = models.CharField(_("who votes"), max_length=8, choices=Electorate)
     status = models.CharField(_("status"), max_length=8, choices=Status, default=Status.VOTING)

@@ -3,14 +3,16 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
+from typing import TypedDict
 
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from applications.models import Ballot, Question
 from applications.questions.rules import name_majority
 
 # This is one decision's count, as the minutes store it.
-Count = dict[str, int]
+Count = TypedDict("Count", {"for": int, "against": int, "abstain": int, "has_passed": bool})
 
 
 @dataclass(frozen=True)
@@ -41,11 +43,13 @@ class NumberedDecision:
 
     @property
     def result(self) -> str:
-        """Whether the decision passed, or that there was no quorum. It is empty until the vote is counted."""
-        if self.count is None or self.question.status in (Question.Status.VOTING, Question.Status.CANCELLED):
+        """Whether the decision passed, or that there was no quorum. An open vote only warns of one that would fail."""
+        if self.count is None or self.question.status == Question.Status.CANCELLED:
             return ""
+        if self.question.status == Question.Status.VOTING:
+            return "" if self.count["has_passed"] else _("Not enough votes so far")
         if self.question.status == Question.Status.LAPSED:
-            return _("No quorum")
+            return capfirst(self.question.get_status_display())
         return _("The decision passed") if self.count["has_passed"] else _("The decision did not pass")
 
 

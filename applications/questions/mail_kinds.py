@@ -38,10 +38,11 @@ def _describe_proposal(context: Context) -> str:
     return "\n\n".join([question.text, *map(str, number_decisions(question))])
 
 
-def _introduce_proposal(context: Context) -> str:
-    if context["question"].decisions:
-        return gettext("The proposed decisions, each of which needs an answer")
-    return gettext("The proposed decision")
+def _lead_in_placeholder(for_one: str | Promise, for_several: str | Promise) -> Placeholder:
+    def choose(context: Context) -> str | Promise:
+        return for_several if context["question"].decisions else for_one
+
+    return Placeholder("proposed", _("the words before one decision or several"), for_one, choose)
 
 
 def _describe_results(context: Context) -> str:
@@ -49,7 +50,8 @@ def _describe_results(context: Context) -> str:
 
 
 def _describe_answers(context: Context) -> str:
-    answers = zip(number_decisions(context["question"]), context["stand"].vote.choices, strict=True)
+    vote = context.get("vote") or context["stand"].vote
+    answers = zip(number_decisions(context["question"]), vote.choices, strict=True)
     return "\n\n".join(f"{decision}\n{capfirst(describe_answer(choice))}" for decision, choice in answers)
 
 
@@ -197,14 +199,13 @@ QUESTION = (
     MEMBER,
     TEXT,
     DEADLINE,
-    Placeholder(
-        "proposed", _("the words before one decision or several"), _("The proposed decision"), _introduce_proposal
-    ),
     Placeholder("files", _("a sentence that names the files; may be empty"), "", _describe_files),
     Placeholder("again", _("two words if the question is asked again; may be empty"), "", _mark_repetition),
     Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_repetition),
     Placeholder("rule", _("the rule in words"), _("More for than against"), _describe_rule, required=True),
 )
+PROPOSED = _lead_in_placeholder(_("The proposed decision"), _("The proposed decisions, each of which needs an answer"))
+ANSWERS = Placeholder("answers", _("each of several decisions with its answer; may be empty"), "", _describe_answers)
 VOTE = link_placeholder(
     "vote", _("link: the recipient’s own ballot paper, without a password"), _vote_path, required=True
 )
@@ -222,7 +223,7 @@ RESULT = (
     ),
     *OUTCOME,
 )
-RESULTS = (
+AGENDA_RESULT = (
     *(placeholder for placeholder in RESULT if placeholder.name not in ("for", "against", "abstain")),
     Placeholder("results", _("each decision with its result"), TEXT.example, _describe_results, required=True),
 )
@@ -249,11 +250,12 @@ def _define(
 
 
 KINDS = [
-    _define("please_vote", _("Written vote: please vote"), *QUESTION, VOTE),
+    _define("please_vote", _("Written vote: please vote"), *QUESTION, PROPOSED, VOTE),
     _define(
         "invitation",
         _("Written vote: an invitation to a contact person"),
         *QUESTION,
+        PROPOSED,
         Placeholder("occasion", _("why the email is sent again; may be empty"), "", _describe_occasion),
         Placeholder("wait", _("a sentence if the person must wait to vote; may be empty"), "", _describe_wait),
         Placeholder(
@@ -263,9 +265,20 @@ KINDS = [
         link_placeholder("link", _("link: the invitation"), _invitation_path, required=True),
         reason=GAVE_ADDRESS,
     ),
-    _define("ballot_reminder", _("Written vote: a reminder"), *QUESTION, VOTE),
     _define(
-        "voting_extended", _("Written vote: there is more time"), *QUESTION, _reason_placeholder("ballot.reason"), VOTE
+        "ballot_reminder",
+        _("Written vote: a reminder"),
+        *QUESTION,
+        _lead_in_placeholder(_("on this proposed decision"), _("on these proposed decisions")),
+        VOTE,
+    ),
+    _define(
+        "voting_extended",
+        _("Written vote: there is more time"),
+        *QUESTION,
+        _lead_in_placeholder(_("The proposed decision is unchanged"), _("The proposed decisions are unchanged")),
+        _reason_placeholder("ballot.reason"),
+        VOTE,
     ),
     _define(
         "vote_receipt",
@@ -273,10 +286,10 @@ KINDS = [
         *OWN_BALLOT_PAPER,
         DONE_BY,
         text_placeholder("choice", _("the vote"), _("for"), "stand.vote.get_choice_display", required=True),
-        Placeholder("answers", _("each of several decisions with its answer; may be empty"), "", _describe_answers),
+        ANSWERS,
     ),
     _define("vote_withdrawn", _("Written vote: a vote is withdrawn"), *OWN_BALLOT_PAPER, DONE_BY),
-    _define("vote_recorded", _("Written vote: a paper vote is recorded"), *OWN_BALLOT_PAPER, *RECORDED),
+    _define("vote_recorded", _("Written vote: a paper vote is recorded"), *OWN_BALLOT_PAPER, *RECORDED, ANSWERS),
     _define("paper_vote_removed", _("Written vote: a paper vote is removed"), *OWN_BALLOT_PAPER),
     _define(
         "new_representative",
@@ -305,7 +318,7 @@ KINDS = [
         reason=GAVE_ADDRESS,
     ),
     _define("ballot_result", _("Written vote: the result"), *RESULT, TEXT, *FOR_MEMBER),
-    _define("agenda_result", _("Written vote: the results of several decisions"), *RESULTS, *FOR_MEMBER),
+    _define("agenda_result", _("Written vote: the results of several decisions"), *AGENDA_RESULT, *FOR_MEMBER),
     _define(
         "voting_cancelled",
         _("Written vote: cancelled"),
@@ -328,7 +341,9 @@ KINDS = [
         link_placeholder("desk", _("link: the written votes at the desk"), view_path_getter("admin:questions")),
     ),
     _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, NEXT_STEP, DESK),
-    _define("agenda_closed", _("To the coordinator: the results of several decisions"), *RESULTS, NEXT_STEP, DESK),
+    _define(
+        "agenda_closed", _("To the coordinator: the results of several decisions"), *AGENDA_RESULT, NEXT_STEP, DESK
+    ),
     _define(
         "vote_objected",
         _("To the coordinator: a member objects to a paper vote"),

@@ -93,12 +93,14 @@ def _decision_sections(question: Question, files: list[MinutesData]) -> list[Min
 def _agenda_sections(question: Question, content: MinutesData) -> list[MinutesData]:
     """Return the introduction and the files, if any, and a section for each decision under its result."""
     sections: list[MinutesData] = []
-    if question.text or content["files"]:
-        sections.append({"heading": _("About the agenda"), "text": question.text, "files": content["files"]})
+    if question.text:
+        sections.append({"heading": _("About the agenda"), "text": question.text})
     for decision in number_decisions(question, content["counts"]):
         heading = f"{decision.number}. {decision.result}"
         sentences = [decision.votes, decision.rule]
         sections.append({"heading": heading, "text": decision.text, "sentences": sentences, "is_unbroken": True})
+    if content["files"]:
+        sections.append({"heading": _("Files of the proposed decisions"), "files": content["files"]})
     return sections
 
 

@@ -45,7 +45,10 @@ TABLES = [
         erase=_erase_from_rolls,
     ),
 ]
-WITHOUT_PERSONAL_DATA = {"applications.QuestionFile": "It is part of a decision, and belongs to no one person."}
+WITHOUT_PERSONAL_DATA = dict.fromkeys(
+    ["applications.Question", "applications.QuestionHistory", "applications.QuestionFile"],
+    "It is part of a decision, and belongs to no one person.",
+)
 OF_MEMBER = DownloadTable(
     key="written_votes",
     model="applications.Vote",

@@ -52,7 +52,7 @@ def validate_last_day(day: date) -> None:
 def validate_decisions(decisions: Sequence[Decision]) -> None:
     """Raise ValidationError unless there are no decisions, or several within the limits."""
     if len(decisions) == 1:
-        raise ValidationError(_("Write a second decision, or move this one to “Proposed decision”."))
+        raise ValidationError(_("Write a second decision, or move this one to the field above."))
     if len(decisions) > MOST_DECISIONS or not all(0 < len(one["text"]) <= DECISION_LENGTH for one in decisions):
         message = _("Write up to %(count)d decisions, each of up to %(length)d characters.")
         raise ValidationError(message % {"count": MOST_DECISIONS, "length": DECISION_LENGTH})
@@ -85,7 +85,7 @@ def open_question(
     If a question was opened with this `token` already, return that one and change nothing. The open vote that this one
     `corrects` is cancelled for the given `reason`.
 
-    With several `decisions`, the text is an optional introduction, and `majority` is not used.
+    With several `decisions`, the text is an optional introduction, and each is counted by its own majority.
     """
     _require_manager(by)
     lock_electorate()

@@ -150,7 +150,7 @@ def test_twenty_five_members_vote_on_a_whole_agenda_at_once(
     for number, decision in enumerate(questions.AGENDA, start=1):
         desk.page.fill(f"[name=decision_{number}]", decision["text"])
         desk.page.select_option(f"[name=majority_{number}]", decision["majority"])
-    expect(desk.page.locator("#id_majority")).to_be_hidden()
+    expect(desk.page.locator("[name=text]")).to_have_accessible_name("Įžanga (neprivaloma):")
     desk.page.keyboard.press("Tab")
     assert faults(desk.page) == []
     preview_and_open(desk, "bent 13 iš 25", "4. Pakeisti įstatus.", "du trečdaliai")

@@ -1,5 +1,6 @@
 """The forms in which the coordinator writes and corrects a question."""
 
+import re
 from datetime import date, timedelta
 from hashlib import sha256
 from uuid import uuid4
@@ -100,7 +101,7 @@ class QuestionForm(Prompts, forms.Form):
         for number in DECISION_NUMBERS:
             self._add_decision_fields(number)
         self.prompt_fields()
-        self.fields["text"].required = not any(clean_line(text.data or "") for text, _rule in self.decision_fields)
+        self.fields["text"].required = not self.has_decisions
 
     def _add_decision_fields(self, number: int) -> None:
         self.fields[f"decision_{number}"] = forms.CharField(
@@ -113,7 +114,7 @@ class QuestionForm(Prompts, forms.Form):
         self.fields[f"majority_{number}"] = forms.ChoiceField(
             label=gettext("What it takes to pass no. %(number)d") % {"number": number},
             required=False,
-            choices=NamedRule.choices,
+            choices=[("", gettext("The rule chosen below")), *NamedRule.choices],
         )
 
     @property
@@ -122,15 +123,15 @@ class QuestionForm(Prompts, forms.Form):
 
     @property
     def has_decisions(self) -> bool:
-        return any(text.value() for text, _majority in self.decision_fields)
+        return any(clean_line(text.data or self.initial.get(text.name, "")) for text, _majority in self.decision_fields)
 
     def clean(self) -> None:
         """Gather the decisions that were written into one list."""
         decisions = {}
         for number in DECISION_NUMBERS:
             # A sentence that is pasted from an agenda brings its number.
-            text = clean_line(self.cleaned_data.pop(f"decision_{number}", "")).removeprefix(f"{number}. ")
-            majority = self.cleaned_data.pop(f"majority_{number}", "") or NamedRule.SIMPLE
+            text = re.sub(r"^\d[.)] ", "", clean_line(self.cleaned_data.pop(f"decision_{number}", "")))
+            majority = self.cleaned_data.pop(f"majority_{number}", "") or self.cleaned_data.get("majority", "")
             if text:
                 decisions[number] = Decision(text=text, majority=majority)
         self.cleaned_data["decisions"] = list(decisions.values())
@@ -210,7 +211,8 @@ class CorrectionForm(QuestionForm):
         }
         for number, decision in enumerate(earlier.decisions, start=1):
             self.initial[f"decision_{number}"] = decision["text"]
-            self.initial[f"majority_{number}"] = decision["majority"]
+            if decision["majority"] != self.initial["majority"]:
+                self.initial[f"majority_{number}"] = decision["majority"]
         if earlier.ballot.last_day > timezone.localdate():
             self.initial["last_day"] = earlier.ballot.last_day
         if not self.is_bound:

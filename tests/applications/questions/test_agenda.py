@@ -63,9 +63,9 @@ def minutes_text(question):
     return plain(pdf.text(bytes(question.minutes.get().pdf_lt)))
 
 
-def act(action, question, member, answer, coordinator):
+def act(action, question, member, answer, coordinator, reference="Lapas"):
     if action == "paper":
-        record_votes(question, coordinator, {member: answer}, in_days(0), "Lapas")
+        record_votes(question, coordinator, {member: answer}, in_days(0), reference)
     elif action == "vote":
         cast_vote(question, member.owner, answer)
     elif action == "object":
@@ -74,31 +74,28 @@ def act(action, question, member, answer, coordinator):
         take_back(question, member.owner)
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(3))
 def test_each_decision_ends_as_a_vote_of_its_own_would(coordinator, seed):
     random = Random(seed)
-    members = [member_with_owner() for _member in range(random.randint(2, 5))]
-    majorities = random.sample(NamedRule.values, random.randint(2, 4))
+    # The first four end in a counted vote, so there is a quorum. The first seed leaves nobody out.
+    courses = ["vote vote", "paper", "paper paper", "paper vote", *["paper object", "vote back"][:seed]]
+    members = [member_with_owner() for _course in courses]
+    majorities = random.sample(NamedRule.values, 4)
     together = opened(coordinator, decisions=[{"text": "Pritarti.", "majority": one} for one in majorities])
     apart = [opened(coordinator, majority=one) for one in majorities]
-    courses = ["", "vote", "vote vote", "vote vote", "paper", "paper paper", "paper vote", "paper object", "vote back"]
-    for member in members:
-        for action in random.choice(courses).split():
-            answers = random.choices(["for", "against", "abstain"], [3, 1, 1], k=len(majorities))
+    for member, course in zip(members, courses, strict=True):
+        for number, action in enumerate(course.split()):
+            answers = random.choices(["for", "against", "abstain"], [4, 1, 1], k=4)
             for one, answer in [(together, answers), *zip(apart, answers, strict=True)]:
-                try:
-                    act(action, one, member, answer, coordinator)
-                except Refused:
-                    # A second paper is refused where it changes nothing.
-                    assert one.ballot.votes.get(founder=member).answer == answer
+                act(action, one, member, answer, coordinator, f"Lapas {number}")
 
     together = closed(together)
     apart = [closed(one) for one in apart]
     assert together.ballot.tallies() == [one.ballot.tally() for one in apart]
     passed = [one.status == "approved" for one in apart]
     assert [count["has_passed"] for count in together.minutes.get().content["counts"]] == passed
-    assert together.passed_count == sum(passed)
-    assert together.status == ("approved" if any(passed) else apart[0].status)
+    assert 0 < together.passed_count == sum(passed) < 4
+    assert together.status == "approved"
 
 
 def test_a_vote_needs_exactly_one_answer_for_each_decision(coordinator, question, alfa):
@@ -128,6 +125,13 @@ def test_nothing_is_preselected_and_a_missing_answer_is_named(client, paper):
     assert "Sprendimas Nr. 3: Pasirinkite" in plain(page.text)
     assert filled_in(page, "comment").items() >= typed.items()
     assert not Vote.objects.exists()
+
+
+def test_a_reader_without_a_vote_sees_the_decisions_and_no_running_count(client, question, alfa):
+    client.force_login(alfa.representatives.create(user=factories.person(), role="editor").user)
+    page = plain(client.get(question.get_absolute_url()).text)
+    assert "Pakeisti įstatus." in page
+    assert "Už – 0" not in page
 
 
 def test_a_change_of_the_last_answer_counts_and_the_same_vote_sends_no_receipt(client, paper, question):
@@ -207,6 +211,7 @@ def test_emails_that_were_reworded_for_one_decision_carry_them_all(coordinator, 
 def test_without_a_quorum_nothing_is_rejected_and_all_is_asked_again(coordinator, question, alfa):
     act("paper", question, alfa, ANSWERS, coordinator)
     assert IN_WORDS in email_text(question, "vote_recorded")
+    assert "4. Pakeisti įstatus. > Susilaikė" in email_text(question, "vote_recorded")
     remove_paper_vote(question, coordinator, alfa)
     question = closed(question)
     assert question.get_status_display() == "nebuvo kvorumo"

@@ -17,13 +17,13 @@ def preview(desk, typed):
 
 
 def test_the_previewed_decisions_are_opened_once_and_need_no_introduction(desk):
-    page = preview(desk, TYPED)
+    page = preview(desk, TYPED | {"majority": "two_thirds_of_cast"})
     assert "Pritarti &lt;b&gt;planui" in page.text
     confirmed = filled_in(page)
     assert desk.post(NEW, confirmed).url == desk.post(NEW, confirmed).url
     assert "jis nebuvo pakeistas" in desk.post(NEW, confirmed | {"majority_3": "more_than_half"}).text
     assert Question.objects.get().decisions == [
-        {"text": "Pritarti <b>planui</b>.", "majority": "simple_majority"},
+        {"text": "Pritarti <b>planui</b>.", "majority": "two_thirds_of_cast"},
         {"text": "Keisti.", "majority": "unanimity"},
     ]
 
@@ -51,5 +51,6 @@ def test_paper_votes_are_recorded_and_corrected_with_every_answer(desk, coordina
         page = desk.post(url, filled_in(desk.get(url)) | typed | marked(["for", "for", "for", last]), follow=True)
     assert Vote.objects.get(founder=members[1]).answer == ["for", "for", "for", "abstain"]
     assert "3 iš 4" in page.context["forecast"]
+    assert [one.number for one in page.context["decisions"] if one.result] == [4]
     assert len(page.context["figures"]) == 1
     assert page.context["vote_filters"][1].title.endswith("(1)")
