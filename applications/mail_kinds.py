@@ -22,8 +22,8 @@ from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placehol
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value_getter, link_placeholder, text_placeholder, view_path_getter
 from cluster_portal.mail.topics import Topics
-from members.mail.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 from members.models import Invitation, Member
+from members.people.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 
 
 def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placeholder:

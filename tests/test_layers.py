@@ -81,6 +81,7 @@ MEMBERS_ROOMS = [
     "templatetags",
     "desk",
     "import_export",
+    "mail",
     "fees",
     "figures",
     "accounts",
@@ -94,9 +95,8 @@ MEMBERS_ROOMS = [
     "models",
     "demo_drawings",
 ]
-# The pages may import from every layer. `members.mail` serves the packages of `members` and asks them who has access,
-# so only the test of circles orders it. The other two are no part of the running portal.
-WITHOUT_LAYER = {"cluster_portal.pages", "members.mail", "deploy", "tests"}
+# The pages may import from every layer. The other two are no part of the running portal.
+WITHOUT_LAYER = {"cluster_portal.pages", "deploy", "tests"}
 
 
 def test_every_package_has_a_layer():

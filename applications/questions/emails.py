@@ -21,10 +21,10 @@ from applications.vote_links import VoteLink
 from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient, queue_mails
-from members.mail.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, Representative, User
 from members.models.member import MemberQuerySet
 from members.people.contact_persons import Contact, classify_contacts
+from members.people.emails import invitation_outbox_key
 from members.people.invitations import make_invitation_token
 from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_address, listed_access_addresses, was_removed

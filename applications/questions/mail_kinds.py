@@ -23,7 +23,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, HAS_ACCOUNT, Context, EmailKind, Placeholder
 from cluster_portal.mail.placeholders import link_placeholder, text_placeholder, view_path_getter
 from cluster_portal.mail.topics import Topics
-from members.mail.mail_kinds import name_and_email
+from members.people.mail_kinds import name_and_email
 
 
 def _describe_rule(context: Context) -> str:

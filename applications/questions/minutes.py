@@ -16,8 +16,8 @@ from applications.questions.emails import CALLS, series_of
 from applications.questions.roll import is_barred
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
-from members.mail.emails import invitation_outbox_key
 from members.models import MemberInvitation, Representative, User
+from members.people.emails import invitation_outbox_key
 from members.privacy.table_types import records_about_user_q
 
 Role = Representative.Role

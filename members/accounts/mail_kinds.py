@@ -17,7 +17,14 @@ from cluster_portal.mail.placeholders import (
 )
 from members.accounts.log_ins import describe_user_agent
 from members.accounts.lost_factor import LINK_SECONDS
-from members.mail.mail_kinds import CODE, CONTACTS, EXAMPLE_DEADLINE, EXAMPLE_MOMENT, define_email_kind, name_and_email
+from members.people.mail_kinds import (
+    CODE,
+    CONTACTS,
+    EXAMPLE_DEADLINE,
+    EXAMPLE_MOMENT,
+    define_email_kind,
+    name_and_email,
+)
 
 
 def _desk_log_in_path(context: Context) -> str:

@@ -10,8 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.accounts import lost_factor
-from members.mail import emails
 from members.models import ErasureRequest, User
+from members.people import emails
 from members.privacy import erasure
 
 

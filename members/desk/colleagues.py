@@ -23,8 +23,8 @@ from cluster_portal.desk.admin import desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.desk.site import CoordinatorSite
 from members.desk.handing_over import HandOver, RemoveAccess, may_remove_access, removal_needs_preview
-from members.mail import emails
 from members.models import FeeSettings, Representative, User
+from members.people import emails
 from members.people.email_addresses import users_with_address
 from members.permissions import logged_in_user_or_403
 

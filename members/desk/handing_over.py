@@ -21,11 +21,11 @@ from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, works
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import MailPreview
-from members.mail import emails
-from members.mail.mail_kinds import name_and_email
 from members.models import Member, User
+from members.people import emails
 from members.people.contact_persons import open_invitations
 from members.people.email_addresses import users_with_address
+from members.people.mail_kinds import name_and_email
 
 
 def may_remove_access(by: User, person: User) -> bool:

@@ -11,8 +11,8 @@ from cluster_portal.base.forms.changes import Change, diff_field_values, get_for
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import Preview, Step
 from members.desk.renaming import append_old_name_search_link, set_slug_from_name, validate_name_unique
-from members.mail import emails
 from members.models import Member, RecordChange, User
+from members.people import emails
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise

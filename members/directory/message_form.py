@@ -33,9 +33,10 @@ from cluster_portal.country.lt.search import clean_query_with_warning
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members.directory.tags import deduplicate_by_name, translate_tags
-from members.mail import emails
 from members.models import Member, ReceivedMessage, Representative, User
+from members.people import emails
 from members.people.languages import address_as_recipient
+from members.people.mail_kinds import MESSAGE_CODE_SECONDS
 from members.people.represented import listed_access_address
 from members.permissions import members_user_acts_for
 
@@ -49,7 +50,6 @@ DAILY_MESSAGES_TO_MEMBER = 30
 # An author who represents no member is a newcomer if they have no account, or one that is younger than this.
 NEWCOMER_ACCOUNT_AGE = timedelta(days=7)
 TAGS_NAMED = 2  # The most tags in a suggested subject.
-CODE_SECONDS = 3600  # How long a code is valid. The text of the email with the code states this period too.
 CODE_ATTEMPTS_MAX = 5  # The number of attempts at entering a code.
 
 TOO_MANY = gettext_lazy(
@@ -226,7 +226,7 @@ def _send_or_check_author_code(request: HttpRequest, form: MessageForm) -> bool:
             return False
         # A repeated email has the same code, so it does not matter which one arrives first.
         code = code or get_adapter().generate_login_code()
-        cache.set(key, code, CODE_SECONDS)
+        cache.set(key, code, MESSAGE_CODE_SECONDS)
         with transaction.atomic():
             emails.email_code_to_message_author(address, code)
     form.add_confirmation_code_field()
@@ -235,7 +235,7 @@ def _send_or_check_author_code(request: HttpRequest, form: MessageForm) -> bool:
     entered = form.data["code"].strip()
     if not entered:
         form.add_error("code", _("Enter the code."))
-    elif not count_and_check_limit("tries of a code", key, CODE_ATTEMPTS_MAX, CODE_SECONDS):
+    elif not count_and_check_limit("tries of a code", key, CODE_ATTEMPTS_MAX, MESSAGE_CODE_SECONDS):
         form.add_error("code", _("Too many wrong codes. Your text is kept here: try again in an hour."))
     elif not compare_user_code(actual=entered, expected=code):
         form.add_error("code", _("This is not the code that we sent. Enter the code from the latest email."))

@@ -5,8 +5,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.placeholders import main_link_placeholder, text_placeholder
 from members.figures.views import answer_url
-from members.mail.mail_kinds import CONTACT_INVITATION, MEMBER, TO_MEMBERS, define_email_kind
 from members.models import MemberInvitation
+from members.people.mail_kinds import CONTACT_INVITATION, MEMBER, TO_MEMBERS, define_email_kind
 
 YEAR = text_placeholder("year", _("the year of the figures"), "2026", "year")
 PLACEHOLDERS = (

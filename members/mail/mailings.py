@@ -19,9 +19,9 @@ from cluster_portal.mail.models import TEST, Announcement, MailFile
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
 from cluster_portal.mail.words import Words, valid_wording_by_language
 from members.addressees import Addressees, Readers, addressees_of
-from members.mail.emails import users_as_recipients
 from members.mail.mailing_recipients import find_recipients_and_left_out
 from members.models import Mailing, Member, MembershipStep, Representative, User
+from members.people.emails import users_as_recipients
 from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_addresses
 

@@ -27,10 +27,10 @@ from cluster_portal.mail.roles import remaining_roles, roles_by_address
 from cluster_portal.mail.words import SUBJECT_LENGTH
 from members.directory.message_form import recipients as message_recipients
 from members.fees.mail.facts import find_outdated_emails, return_fees_to_desk
-from members.mail.emails import TO_COORDINATOR, coordinator_recipients, users_as_recipients
 from members.mail.mailings import recipients_by_member, roles_for_mailing
 from members.models import Mailing, Member
 from members.people.email_roles import member_pks_in
+from members.people.emails import TO_COORDINATOR, coordinator_recipients, users_as_recipients
 from members.staff_tasks import add_task
 
 logger = logging.getLogger(__name__)

@@ -25,7 +25,6 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.mail.models import BadAddress
 from members.directory import member_page
-from members.mail import emails
 from members.models import Departure, Member, RecordChange
 from members.organisation import page_checklist
 from members.organisation.english_names import warn_of_outdated_english
@@ -34,6 +33,7 @@ from members.organisation.history import member_revisions, photo_revisions
 from members.organisation.logo import resize_uploaded_logo
 from members.organisation.photo_forms import resize_uploaded_photos
 from members.organisation.yearly_confirmation import may_act_as_owner, record_confirmation
+from members.people import emails
 from members.permissions import (
     founder_user_votes_for,
     lock_and_check_is_owner,

@@ -21,8 +21,8 @@ from cluster_portal.mail.outbox import (
     deactivated_account_addresses,
     deduplicate_recipients,
 )
-from members.mail.emails import email_contact_invitation
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
+from members.people.emails import email_contact_invitation
 from members.people.invitations import make_invitation_token, passes_to_successor_q
 from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import removed_or_closed_account_q

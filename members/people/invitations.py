@@ -23,7 +23,6 @@ from cluster_portal.base.requests.rate_limits import count_and_check_limit
 from cluster_portal.base.text.cleaning import canonical_email_address, punycode_email_address
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
-from members.mail import emails
 from members.models import (
     Access,
     AccessRequest,
@@ -36,6 +35,7 @@ from members.models import (
     User,
 )
 from members.models.invitations import MemberRole
+from members.people import emails
 from members.people.access import cleaning_up_lost_roles
 from members.people.email_addresses import users_with_address
 from members.people.own_access import alerting_on_self_granted_access

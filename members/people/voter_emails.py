@@ -10,8 +10,8 @@ from django.db.models import Q, QuerySet
 from cluster_portal.base.history import acting_user_pk
 from cluster_portal.mail.models import Wording
 from cluster_portal.mail.outbox import queue_notification
-from members.mail.emails import organisation_topic, roles_at, users_as_recipients
 from members.models import Member, Representative, User, VoterEvent
+from members.people.emails import organisation_topic, roles_at, users_as_recipients
 
 APPOINTED = "members/emails/voter_appointed"
 APPOINTED_WITH_OTHERS = "members/emails/voter_appointed_with_others"

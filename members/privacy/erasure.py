@@ -23,8 +23,8 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members.mail import emails
 from members.models import ErasureRequest, Member, Representative, User
+from members.people import emails
 from members.people.roles import close_account_and_delete_roles, is_last_owner
 from members.people.voters import founders_losing_last_voter
 from members.permissions import editing_roles_of, logged_in_user_or_403, members_user_acts_for

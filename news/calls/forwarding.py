@@ -14,8 +14,8 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_notification
-from members.mail.emails import users_as_recipients
 from members.models import User
+from members.people.emails import users_as_recipients
 from news.calls.emails import call_series_key
 from news.models import CallAnswer
 

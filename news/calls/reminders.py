@@ -8,7 +8,7 @@ from django.utils import timezone
 from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.outbox import queue_mails
 from cluster_portal.mail.placeholders import lazy_url
-from members.mail.emails import users_as_recipients
+from members.people.emails import users_as_recipients
 from news.calls.emails import call_series_key
 from news.mail.audiences import not_yet_emailed
 from news.models import Post

@@ -18,9 +18,9 @@ from cluster_portal.mail.models import REMINDER, Announcement, OutgoingMail, Out
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from cluster_portal.mail.words import Words, fill_placeholders, valid_wording_by_language
-from members.mail.mail_kinds import TO_MEMBERS
 from members.mail.mailings import apply_language_fallback, create_draft_mailing, send_mailing_unchecked
 from members.models import Member, User
+from members.people.mail_kinds import TO_MEMBERS
 from members.people.represented import addresses_with_member_access
 from news.mail.audiences import (
     Audience,

@@ -14,7 +14,7 @@ from django.db.models.functions import Cast, Concat
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_mails, queue_notification
 from cluster_portal.mail.placeholders import lazy_url
-from members.mail.emails import users_as_recipients
+from members.people.emails import users_as_recipients
 from news.models import Post, PostQuerySet, Proposal
 
 ACCEPTED = "proposal:post:"

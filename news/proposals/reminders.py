@@ -10,7 +10,7 @@ from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from cluster_portal.mail.placeholders import lazy_url
-from members.mail.emails import users_as_recipients
+from members.people.emails import users_as_recipients
 from news.mail.audiences import not_yet_emailed
 from news.models import Proposal
 

@@ -13,8 +13,8 @@ from applications.mail_kinds import BALLOT
 from applications.models import Application, Colleague
 from applications.workflow import admission, balloting, closing, joining, voting
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
-from members.mail import emails
 from members.models import Departure, MembershipStep, Representative
+from members.people import emails
 from members.people.invitations import find_active_user_by_email
 from members.people.roles import set_roles
 from news.mail.audiences import subscriber_audience

@@ -29,10 +29,10 @@ from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current_wording, wording_errors
 from members.fees.permissions import sees_fees
-from members.mail.mail_kinds import name_and_email
 from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mail.mailings import recipients_by_member
 from members.models import Member, User
+from members.people.mail_kinds import name_and_email
 from news.article import cards_beside
 from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post

@@ -10,9 +10,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import StepRefused
-from members.mail import emails
 from members.models import Departure, Member, MembershipStep, User
-from members.people import access
+from members.people import access, emails
 from members.people.voter_emails import email_founder_status_changed
 
 if TYPE_CHECKING:

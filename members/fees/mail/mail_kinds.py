@@ -11,8 +11,8 @@ from cluster_portal.mail.kinds import Context, Placeholder
 from cluster_portal.mail.placeholders import link_placeholder, text_placeholder
 from cluster_portal.mail.topics import Topics
 from members.fees.permissions import sees_fees
-from members.mail.mail_kinds import MEMBER, define_email_kind
 from members.models import Fee
+from members.people.mail_kinds import MEMBER, define_email_kind
 
 PAYS_FEES = _("You received this email because your address gets this organisation’s payment notices.")
 

@@ -4,8 +4,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from cluster_portal.mail.outbox import Recipient, deactivated_account_addresses
-from members.mail.emails import users_as_recipients
 from members.models import Billing, Member, Representative
+from members.people.emails import users_as_recipients
 from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_addresses
 

@@ -17,7 +17,6 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
 from members.figures.years import figures_by_member, table_url
-from members.mail.emails import organisation_topic, roles_at, users_as_recipients
 from members.models import Member, Representative, User, YearlyFigures
 from members.people.contact_persons import (
     Contacts,
@@ -27,6 +26,7 @@ from members.people.contact_persons import (
     render_example_invitations,
     send_invitations,
 )
+from members.people.emails import organisation_topic, roles_at, users_as_recipients
 
 
 @dataclass

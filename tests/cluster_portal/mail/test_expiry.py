@@ -13,8 +13,8 @@ from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.words import default_wording
 from members.accounts.adapter import AccountAdapter
-from members.mail import emails
 from members.models import MemberInvitation
+from members.people import emails
 from news.mail.confirmations import ask_to_confirm_subscription
 from tests.support import factories
 from tests.support.mail.sink import queued, state

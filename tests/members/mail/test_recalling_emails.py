@@ -19,9 +19,9 @@ from members.desk.steps.applying import apply_membership_step
 from members.directory.message_form import recipients as message_recipients
 from members.fees.notices import send_notices
 from members.figures.desk.asking import _queue_request_or_reminder
-from members.mail import emails, mailings
+from members.mail import mailings
 from members.models import Mailing, Member, MemberAccessRequest, MemberInvitation, Representative, User, YearlyFigures
-from members.people import invitations
+from members.people import emails, invitations
 from members.people.roles import set_roles
 from members.people.voters import create_voter
 from members.privacy.erasure import anonymise

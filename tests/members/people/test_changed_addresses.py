@@ -14,8 +14,8 @@ from django.utils.text import slugify
 from applications.models import Application
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
-from members.mail import emails
 from members.models import AccountChange, Billing, Member, MemberInvitation, User
+from members.people import emails
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.invitations import save_and_send_invitation
 from members.privacy.erasure import anonymise, describe_erasure_effects

@@ -7,8 +7,8 @@ from django.contrib.admin.models import LogEntry
 from django.core.management import call_command
 
 from cluster_portal.mail.models import OutgoingMail
-from members.mail import emails
 from members.models import Member, MemberInvitation
+from members.people import emails
 from members.people.invitations import save_and_send_invitation
 from members.privacy.erasure import anonymise, describe_erasure_effects
 from news.models import Registration

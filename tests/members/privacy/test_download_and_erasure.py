@@ -13,8 +13,8 @@ from applications.workflow import joining
 from cluster_portal.base.concurrency import ConcurrencyLimit
 from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail
-from members.mail import emails
 from members.models import Representative, User
+from members.people import emails
 from members.privacy import download
 from members.privacy.erasure import anonymise
 from members.privacy.member_tables import OF_MEMBER

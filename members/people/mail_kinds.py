@@ -23,11 +23,12 @@ from cluster_portal.mail.placeholders import (
     view_path_getter,
 )
 from cluster_portal.mail.topics import Topics
-from members.directory.message_form import CODE_SECONDS
 from members.models import Invitation, Mailing, Member, MemberInvitation, Representative, User, VoterEvent
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
+# The code that confirms the address of a message's author is valid for this long, as the text of its email says.
+MESSAGE_CODE_SECONDS = 3600
 VOTERS_WAIT = _("A new voter may vote only 24 hours after the appointment, so that a mistake can be noticed.")
 NO_WAIT_IN_TRIAL = _("In this trial a new voter can vote at once. On a server this takes 24 hours.")
 # The desk shows these as the example values of placeholders.
@@ -449,7 +450,7 @@ KINDS = [
         CODE,
         reason=GAVE_ADDRESS,
         urgent=True,
-        valid_for=timedelta(seconds=CODE_SECONDS),
+        valid_for=timedelta(seconds=MESSAGE_CODE_SECONDS),
     ),
     define_email_kind(
         "members/emails/message_copy",
