@@ -19,5 +19,4 @@ class ApplicationContacts(AddressedTable[Application]):
         return [application.name for application in self.own_rows(user, address)]
 
     def own_rows(self, user: User, address: str) -> QuerySet[Application]:
-        """Return the user's own applications."""
         return self.rows_at(address).filter(applicant=user)

@@ -55,17 +55,14 @@ class Tally:
 
     @property
     def entitled(self) -> int:
-        """Return the number of founders that have not recused themselves."""
         return self.founders - self.recused
 
     @property
     def voted(self) -> int:
-        """Return the number of votes counted, including abstentions."""
         return self.for_ + self.against + self.abstain
 
     @property
     def missing(self) -> int:
-        """Return the number of entitled founders that have not voted."""
         return self.entitled - self.voted
 
     @property

@@ -68,7 +68,6 @@ def queue_application_email(
 
 
 def cancel_unsent_emails(application: Application, *mails: str) -> None:
-    """Cancel the application's unsent emails of the named kinds."""
     OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
@@ -103,7 +102,6 @@ def email_applicant(application: Application, mail: str, put: Callable[..., None
 
 
 def _contact_may_see_application(application: Application) -> bool:
-    """Return whether the contact person has an account that may see the application."""
     account = find_active_user_by_email(application.contact_email)
     return account is not None and Application.objects.shown_to(account).filter(pk=application.pk).exists()
 
@@ -135,7 +133,6 @@ def email_vote_links(
 
 
 def notify_of_rule_change(rule: DecisionRule, by: User) -> None:
-    """Email all founders' voters that the decision rule has changed, and who changed it."""
     queue_mails(
         key=f"rule:{rule.pk}",
         recipients=voter_recipients(Member.objects.founders()),
@@ -239,7 +236,6 @@ def applicant_recipients(application: Application) -> list[Recipient]:
 
 
 def staff_recipients() -> list[Recipient]:
-    """Return the coordinator's staff who work on applications, as recipients."""
     return [recipient_for_user(user) for user in people_of_the_desk(DeskArea.APPLICATIONS)]
 
 

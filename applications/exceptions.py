@@ -9,7 +9,6 @@ class Refused(StepRefused):
     """The workflow refused the action and changed nothing."""
 
     def __init__(self, message: str) -> None:
-        """Store the `message` that tells the user why the action was refused."""
         super().__init__(message)
         self.message = message
 
@@ -18,7 +17,6 @@ class WrongStatus(Refused):
     """The action is not allowed in the application's current status, usually because the page was stale."""
 
     def __init__(self, status_label: str) -> None:
-        """Build the message that nothing was changed because the application's status is now `status_label`."""
         super().__init__(
             _("The status of the application has changed: it is now “%(status)s”. Nothing was changed.")
             % {"status": status_label}
@@ -46,7 +44,6 @@ class VotingClosed(Refused):
     """The vote arrived after the ballot closed."""
 
     def __init__(self, message: str = "") -> None:
-        """Set the message that voting is closed and the vote was not recorded. By default it names an application."""
         super().__init__(message or _("Voting on this application is closed. Your vote was not recorded."))
 
 
@@ -54,5 +51,4 @@ class LinkSpent(Refused):
     """The emailed vote link has already been used or belongs to another person."""
 
     def __init__(self) -> None:
-        """Set the message that the emailed vote link has already been used."""
         super().__init__(_("This link has been used already. Log in to see or change your organisation’s vote."))

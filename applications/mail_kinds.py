@@ -34,7 +34,6 @@ def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placehol
     """
 
     def formatted_date(context: Context) -> str:
-        """Return the date at `lookup` in the email's context, formatted in the active language."""
         value = Variable(lookup).resolve(context)
         if isinstance(value, datetime):
             value = timezone.localtime(value)
@@ -62,14 +61,12 @@ def ballot_path(context: Context) -> str:
 
 
 def _describe_questioned_section(section: str) -> str:
-    """Return a sentence naming the form section that a question is about, or an empty string if there is none."""
     if not section:
         return ""
     return gettext("The question is about the section “%(name)s”.") % {"name": Section(section).label}
 
 
 def _vote_or_recusal_label(context: Context) -> str:
-    """Return the founder's current vote, or "recused itself", as display text."""
     stand = context["stand"]
     if stand.recusal:
         return pgettext("founder", "recused itself")
@@ -98,13 +95,11 @@ def _describe_what_was_withdrawn(context: Context) -> str:
 
 
 def ballot_end_time(context: Context) -> str:
-    """Return the local date and time at which the ballot ends, formatted for an email."""
     ends_at = timezone.localtime(context["ballot"].ends_at)
     return formats.date_format(ends_at, pgettext("date format", "j F Y, H:i"))
 
 
 def summary_and_website(context: Context) -> str:
-    """Return the applying organisation's summary and website on separate lines, leaving out an empty one."""
     application = context["application"]
     return "\n".join(line for line in (application.summary, application.website) if line)
 

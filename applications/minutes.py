@@ -77,7 +77,6 @@ def reissue_with_admission(application: Application) -> Minutes:
 
 
 def save_with_pdfs(minutes: Minutes) -> Minutes:
-    """Render the PDF in each language, and insert the minutes with the PDFs and their checksums."""
     for language in LANGUAGES:
         pdf = render_minutes_pdf(minutes, language)
         setattr(minutes, f"pdf_{language}", pdf)
@@ -182,7 +181,6 @@ def find_voter_changes(ballot: Ballot) -> QuerySet[VoterEvent]:
 
 
 def _voter_changes_during_ballot(ballot: Ballot) -> list[MinutesData]:
-    """Return an event of the timeline for each change of voters."""
     return [
         serialise_event(f"voter_{change.pgh_label}", change.pgh_created_at, change.member, change.user)
         for change in find_voter_changes(ballot)

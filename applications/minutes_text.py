@@ -72,7 +72,6 @@ def format_iso_date(day: str) -> str:
 
 
 def format_iso_datetime(moment: str) -> str:
-    """Format an ISO timestamp as the local date and time, in the active language."""
     return dateformat.format(_parse_to_local_time(moment), pgettext("date format", "j F Y, H:i"))
 
 
@@ -82,7 +81,6 @@ def _parse_to_local_time(moment: str) -> datetime:
 
 
 def describe_votes_and_quorum(count: dict[str, int], *, needs_quorum: bool = True) -> str:
-    """Return one line with the numbers of votes and whether there was a quorum."""
     votes = _("For – %(for)d, against – %(against)d, abstained – %(abstain)d.") % count
     if not needs_quorum:
         return votes
@@ -124,7 +122,6 @@ def describe_event(event: MinutesData) -> str:
 
 
 def prefix_with_label(label: str, text: object) -> str:
-    """Return "label: text"."""
     return f"{label}: {text}"
 
 

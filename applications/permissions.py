@@ -42,12 +42,10 @@ def is_applicant(user: User | AnonymousUser, application: Application) -> bool:
 
 
 def may_withdraw(user: User | AnonymousUser, application: Application) -> bool:
-    """Return whether the user is the applicant and the application can still be withdrawn."""
     return is_applicant(user, application) and joining.withdraw.is_legal(application)
 
 
 def may_see_status(user: User | AnonymousUser, application: Application) -> bool:
-    """Return whether the user may see the applicant's status page. The applicant and the colleagues may."""
     return is_applicant(user, application) or Colleague.objects.of(user).filter(organisation=application).exists()
 
 
@@ -94,7 +92,6 @@ def may_see_meeting_scan(user: User | AnonymousUser, meeting: Meeting) -> bool:
 
 
 def is_entitled_to_vote(user: User | AnonymousUser, ballot: Ballot) -> bool:
-    """Return whether the user is a voter of a founder that is entitled to vote on the ballot."""
     founder = founder_user_votes_for(user)
     return founder is not None and ballot.entitled.filter(pk=founder.pk).exists()
 
@@ -137,7 +134,6 @@ def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
 
 
 def may_manage_applications(user: User | AnonymousUser) -> bool:
-    """Return whether the user is one of the coordinator's staff who work on applications."""
     return works_on(user, DeskArea.APPLICATIONS)
 
 

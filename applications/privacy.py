@@ -44,7 +44,6 @@ def _lock_applications_and_questions(user: User) -> None:
 
 
 def _why_cannot_erase_user(user: User) -> str:
-    """Return a message if an open application prevents erasing the user's data, or else an empty string."""
     if user.applications.open().exists():
         return gettext("The account has an open application: it must be decided, closed or withdrawn first.")
     return ""

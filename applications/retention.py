@@ -20,7 +20,6 @@ WARNING_BEFORE_ERASURE = timedelta(days=7)
 
 
 def old_drafts(kept: timedelta) -> QuerySet[Application]:
-    """Return the drafts that have not been changed for longer than the period `kept`."""
     return Application.objects.filter(status=Status.DRAFT, updated_at__lt=timezone.now() - kept)
 
 

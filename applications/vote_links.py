@@ -46,7 +46,6 @@ class VoteLink:
 
     @property
     def path(self) -> str:
-        """Return the URL path of the ballot page that this link opens."""
         return reverse("ballots:link", args=[self.token])
 
     @classmethod

@@ -16,7 +16,6 @@ def next_event_with_free_places() -> Post | None:
 
 
 def event_invitation_sentence(context: Context) -> str:
-    """Return the sentence that invites to the email's `event`, or an empty string if there is none."""
     event = context["event"]
     if event is None:
         return ""
@@ -24,7 +23,6 @@ def event_invitation_sentence(context: Context) -> str:
 
 
 def event_path(context: Context) -> str:
-    """Return the path of the email's `event`, or an empty string if there is none."""
     event = context["event"]
     if event is None:
         return ""
@@ -39,7 +37,6 @@ def fee_sentence(context: Context) -> str:
 
 
 def contact_sentence(context: Context) -> str:
-    """Return the sentence that says whom to call or write to, or an empty string if the cluster has not said how."""
     cluster = identity()
     ways = []
     if cluster.contact_phone:

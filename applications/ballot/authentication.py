@@ -36,7 +36,6 @@ def voter_required(view: View) -> View:
 
     @wraps(view)
     def checked(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Call the view with the user's founder, or respond with 403 if the user is not a voter."""
         founder = founder_user_votes_for(request.user)
         if founder is None:
             if posted_free_text(request):

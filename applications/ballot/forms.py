@@ -115,8 +115,6 @@ class BallotForm(Prompts, forms.Form):
 
 
 class RecusalForm(Prompts, forms.Form):
-    """The reason why a founder recuses itself."""
-
     prompts = {"interest": _("Choose the reason for recusal.")}
 
     interest = forms.ChoiceField(
@@ -133,7 +131,6 @@ class RecusalForm(Prompts, forms.Form):
     )
 
     def clean(self) -> dict[str, Any]:
-        """Require a description of the conflict of interest if the chosen reason is "other"."""
         cleaned = super().clean() or {}
         if cleaned.get("interest") == Recusal.Interest.OTHER and not cleaned.get("word"):
             self.add_error("word", _("Describe the conflict of interest in a few words."))

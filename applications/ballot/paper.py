@@ -77,7 +77,6 @@ class BallotPaper:
 
     @property
     def is_open(self) -> bool:
-        """Return whether votes are still accepted."""
         return self.subject.status == Status.VOTING and not self.subject.ballot.is_over
 
     def build_context(self, request: HttpRequest, mine: FoundersVote, *, has_forms: bool) -> dict[str, object]:
@@ -127,7 +126,6 @@ class BallotPaper:
 
 
 def posted_free_text(request: HttpRequest) -> str:
-    """Return the free text posted in a vote, recusal or objection form, or an empty string."""
     for name in ("comment", "word", "objection"):
         text = request.POST.get(name, "").strip()
         if text:

@@ -121,7 +121,6 @@ def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
 
 
 def withdraw_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
-    """Withdraw the founder's recusal or vote on POST. Other requests are redirected to the ballot page."""
     if request.method != "POST":
         return redirect(paper.url())
     try:
@@ -231,7 +230,6 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
 
 @authenticate_by_vote_link
 def serve_attachment_by_link(request: HttpRequest, paper: BallotPaper, attachment_pk: int) -> HttpResponseBase:
-    """Serve a file of the application or the question to a voter who came by an emailed link."""
     if isinstance(paper.subject, Question):
         return attachment_response(request, get_object_or_404(paper.subject.documents, pk=attachment_pk))
     file = get_object_or_404(Attachment, pk=attachment_pk, application=paper.subject, role__in=Attachment.FOR_VOTERS)

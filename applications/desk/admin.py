@@ -38,7 +38,6 @@ class StatusFilter(admin.SimpleListFilter):
         return [(value, label) for value, label in Status.choices if value != Status.DRAFT]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Return the applications with the selected status, or all of them if none is selected."""
         if self.value():
             return queryset.filter(status=self.value())
         return queryset
@@ -68,17 +67,14 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return super().lookups(request) | {"decided_at__year", "minutes__isnull", "meeting__isnull", "meeting__exact"}
 
     def offered_filter_values(self) -> FilterValues:
-        """Offer only the statuses that submitted applications have."""
         submitted = Application.objects.filter(submitted_at__isnull=False)
         return {"status": values_if_several(submitted.order_by().values_list("status", flat=True).distinct())}
 
     @admin.display(description=_("number"), ordering="pk")
     def reference(self, application: Application) -> str:
-        """Return the application's reference number for the list column."""
         return application.reference
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet, search_term: str) -> tuple[QuerySet, bool]:
-        """Search by reference number if the term matches one, and otherwise by `search_fields`."""
         by_reference = Application.objects.with_reference(search_term).values("pk")
         if by_reference:
             return queryset.filter(pk__in=by_reference), False
@@ -86,12 +82,10 @@ class ApplicationAdmin(AdminWithOverview[Application]):
 
     @admin.display(description=_("status"), ordering="status")
     def shown_status(self, application: Application) -> str:
-        """Return the status as an HTML badge for the list column."""
         return status_badge(application)
 
     @admin.display(description=_("submitted"), ordering="submitted_at")
     def submitted_on(self, application: Application) -> str:
-        """Return the day of submission in words, for the list column."""
         return day_in_words(application.submitted_at)
 
     def get_queryset(self, request: HttpRequest) -> ApplicationQuerySet:
@@ -107,7 +101,6 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return False
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the open applications, of each step, and of the current vote count."""
         urls = [
             self.page("open/", self.open_list_view, "open"),
             self.page("enter/", self.enter_view, "enter"),
@@ -140,7 +133,6 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return revision_pdf_response(revision)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
-        """Return the submitted application with this primary key and its ballot prefetched, or None."""
         applications = self.get_queryset(request).with_ballot().select_related("applicant", "municipality", "member")
         return applications.filter(pk=parse_pk(Application, object_id)).first()
 
@@ -149,7 +141,6 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return self.get_or_404(request, pk)
 
     def overview(self, request: HttpRequest, record: Application) -> HttpResponse:
-        """Show everything about the application, with buttons for its next steps."""
         if request.method not in ("GET", "HEAD"):
             raise PermissionDenied
         template = "admin/applications/application/overview.html"

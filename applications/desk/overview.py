@@ -116,7 +116,6 @@ def vote_count_figures(application: Application) -> list[Figure]:
 
 
 def tally_figures(tally: Tally) -> list[Figure]:
-    """Return the turnout with the quorum, and the number of votes for each choice."""
     quorum = _("Quorum: %(needed)d") % {"needed": tally.needed}
     return [
         Figure(_("Have voted"), tally.voted, total=tally.entitled, line=quorum),
@@ -154,7 +153,6 @@ def _contacts(application: Application) -> list[Contact]:
 
 
 def timeline_entries(history: list[log.HistoryEntry]) -> list[Entry]:
-    """Return the lines of a history as entries of the timeline."""
     return [
         Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=event.text)
         for event in history

@@ -30,11 +30,9 @@ def _application_count_figure(title: "StrOrPromise", field: str) -> Counted:
     """Return a report figure that counts the applications whose date `field` lies in the reported period."""
 
     def count_between(first: date, last: date) -> int:
-        """Count the applications whose date lies from `first` to `last`, inclusive."""
         return Application.objects.filter(**{f"{field}__date__range": (first, last)}).count()
 
     def list_url(year: int) -> str:
-        """Return the URL of the admin list of the applications counted in that year."""
         return f"{reverse('admin:applications_application_changelist')}?{field}__year={year}"
 
     return Counted(title, count=count_between, whole_list=list_url)

@@ -32,7 +32,6 @@ MEETING_BODY = BilingualF("meeting__body")
 
 
 def _applications_awaiting_staff(*conditions: Q | Combinable, **values: Any) -> QuerySet:
-    """Return the applications on which the coordinator must act next, filtered by the given conditions."""
     return Application.objects.waiting_for_coordinator().filter(*conditions, **values)
 
 
@@ -259,7 +258,6 @@ DATES = [OPEN_BALLOTS, AWAITED_ANSWERS]
 
 
 def _summarise_open_ballots() -> Figure | None:
-    """Count the open votes on applications, and say when the first of them ends."""
     ballots = Application.objects.filter(status=Status.VOTING).aggregate(count=Count("pk"), first=Min(BALLOT_ENDS_AT))
     if not ballots["count"]:
         return None

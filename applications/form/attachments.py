@@ -42,12 +42,10 @@ class AttachmentForm(Prompts, forms.Form):
     file = CheckedFileField(label=gettext_lazy("File"), required=False, widget=forms.FileInput(attrs=ACCEPT))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """List the allowed file types and the size limit in the help text of the file field."""
         super().__init__(*args, **kwargs)
         self.fields["file"].help_text = describe_accepted_files()
 
     def clean_file(self) -> CheckedFile:
-        """Return the checked upload, or raise ValidationError if no file was chosen."""
         if not self.cleaned_data["file"]:
             raise ValidationError(_("Choose a file."))
         return self.cleaned_data["file"]
@@ -121,7 +119,6 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
 
 @staff_entry_checks_required
 def serve_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponseBase:
-    """Serve an attachment to a user who may see it, or raise Http404."""
     file = get_object_or_404(Attachment.objects.select_related("application"), pk=attachment_pk, application=pk)
     if not may_see_attachments(request.user, file.application, file.role):
         raise Http404

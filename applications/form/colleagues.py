@@ -36,7 +36,6 @@ class ColleagueForm(InvitationForm):
         model = Colleague
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Offer the roles that an invited colleague can have in an application, and require one."""
         super().__init__(*args, **kwargs)
         set_role_choices(self, ColleagueRole.choices)
 
@@ -92,8 +91,6 @@ def revoke_or_reinvite_colleague(request: HttpRequest, pk: int, colleague_pk: in
 
 
 class AccessForm(NameForm):
-    """The requester's name and a message to the organisation's representatives."""
-
     message = forms.CharField(
         label=gettext_lazy("Message to its representatives"),
         required=False,

@@ -46,14 +46,12 @@ def _section_of_field(field: str) -> str:
 
 
 def section_url(application: Application, section: str) -> str:
-    """Return the URL of one section of the application's form."""
     if section in ("attachments", "review"):
         return reverse(f"applications:{section}", args=[application.pk])
     return reverse("applications:section", args=[application.pk, section])
 
 
 def previous_page_url(application: Application, section: str) -> str:
-    """Return the URL of the page that comes before this section."""
     if section in PREVIOUS_SECTIONS:
         return section_url(application, PREVIOUS_SECTIONS[section])
     return application.get_absolute_url()

@@ -129,8 +129,6 @@ SHOWN_AT_STAGE = {
 
 
 class AnswerForm(Prompts, forms.Form):
-    """The applicant's answer to the coordinator's question."""
-
     prompts = {"answer": _("Write your answer.")}
 
     answer = forms.CharField(
@@ -233,7 +231,6 @@ def progress_steps(public_status: Status, *, has_vote: bool = True) -> "list[tup
 
 
 def _render_draft_overview(request: HttpRequest, application: Application) -> HttpResponse:
-    """Render the overview of a draft: a checklist of its sections and a link to the next incomplete one."""
     missing = missing_answers_with_urls(application)
     context = {
         "application": application,
@@ -349,7 +346,6 @@ def meet_terms_view(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def withdraw_application_view(request: HttpRequest, pk: int) -> HttpResponse:
-    """Show a confirmation page, and on POST withdraw the application or discard the draft."""
     application = get_own_application_or_404(request, pk)
     if application.status == Status.DRAFT:
         done = gettext("The draft is discarded.")

@@ -393,7 +393,6 @@ class Application(Organisation):
         ]
 
     def __str__(self) -> str:
-        """Return the organisation's name, or "Untitled application" if it has none yet."""
         return self.name or str(_("Untitled application"))
 
     def get_absolute_url(self) -> str:
@@ -458,12 +457,10 @@ class Application(Organisation):
 
     @property
     def addresses(self) -> set[str]:
-        """Return the email addresses of the applicant and the contact person."""
         return {self.applicant.email, self.contact_email} - {""}
 
     @property
     def is_editable(self) -> bool:
-        """Return whether the current status allows the applicant to edit the application."""
         return self.status in (Status.DRAFT, Status.INFORMATION_REQUESTED)
 
     @property
@@ -487,7 +484,6 @@ class Application(Organisation):
 
     @property
     def reopens_until(self) -> date:
-        """Return the last day on which this closed application can be reopened."""
         return timezone.localdate(require_not_none(self.closed_at) + TIME_TO_REOPEN)
 
     def reminder_due(self, now: datetime) -> bool:

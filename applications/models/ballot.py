@@ -151,12 +151,10 @@ class Ballot(models.Model):
         triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
-        """Return the name of the organisation whose application is voted on, or the question's title."""
         return str(self.subject)
 
     @property
     def subject(self) -> Subject:
-        """Return the application or the question that is decided."""
         return self.question or require_not_none(self.application)
 
     @property

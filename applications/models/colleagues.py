@@ -42,7 +42,6 @@ class ForApplication(Access):
         abstract = True
 
     def lock(self) -> None:
-        """Lock the application's row until the transaction ends."""
         Application.objects.select_for_update(of=("self",)).get(pk=self.organisation.pk)
 
     def hosts(self) -> models.QuerySet[User]:
@@ -89,7 +88,6 @@ class ForApplication(Access):
 
 class ColleagueQuerySet(models.QuerySet["Colleague"]):
     def at_work(self) -> Self:
-        """Return the colleagues who accepted their invitation and whose access has not been revoked."""
         return self.filter(accepted_at__isnull=False, revoked_at=None)
 
     def of(self, person: User | AnonymousUser) -> Self:
@@ -120,7 +118,6 @@ class Colleague(ForApplication, Invitation):
 
     @property
     def heading(self) -> str:
-        """Return the heading of the invitation's page."""
         return _("Invitation to work on an application: “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
@@ -157,11 +154,9 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
         colleague.save()
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
-        """Return the roles that can be granted, as (value, label) pairs."""
         return list(ColleagueRole.choices)
 
     def get_absolute_url(self) -> str:
-        """Return the URL of the page of this access request."""
         return reverse("applications:access-request", args=[self.pk])
 
     @classmethod
@@ -193,7 +188,6 @@ class DraftEdit(models.Model):
         ordering = ["-at"]
 
     def __str__(self) -> str:
-        """Return the labels of the changed fields, separated by commas."""
         labels = []
         for name in self.fields:
             if name == "attachments":

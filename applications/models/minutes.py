@@ -71,7 +71,6 @@ class Minutes(models.Model):
 
     @property
     def subject(self) -> Subject:
-        """Return the application or the question that is decided."""
         return self.question or require_not_none(self.application)
 
     @property

@@ -108,7 +108,6 @@ class Question(MayBeExample, models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the question's title."""
         return self.title
 
     def get_absolute_url(self) -> str:
@@ -126,17 +125,14 @@ class Question(MayBeExample, models.Model):
 
     @property
     def heading(self) -> str:
-        """The words above what is proposed."""
         return capfirst(gettext("proposed decisions") if self.decisions else gettext("proposed decision"))
 
     @property
     def topic(self) -> str:
-        """The topic of the emails about this question."""
         return f"question:{self.pk}"
 
     @property
     def is_open(self) -> bool:
-        """Whether votes are still accepted."""
         return self.status == self.Status.VOTING and not self.ballot.is_over
 
     @property
@@ -188,5 +184,4 @@ class RollEntry(models.Model):
         ordering = ["pk"]
 
     def __str__(self) -> str:
-        """Return the person's email address."""
         return self.address

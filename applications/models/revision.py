@@ -33,7 +33,6 @@ class AnswersField(PlainInMigrations, models.JSONField):
     """A JSON field with an application's field values, as `snapshot_field_values` returns them."""
 
     def in_words(self, value: dict[str, Any]) -> str:
-        """Format the non-empty answers as text, with one "Label: value" line each."""
         lines = []
         for name, answer in value.items():
             field = get_forward_field(Application, name)

@@ -135,7 +135,6 @@ class DecisionRule(models.Model):
         return "; ".join(parts)
 
     def clean(self) -> None:
-        """Require each of the reminder days to be smaller than the number of voting days."""
         if self.voting_days and any(day >= self.voting_days for day in self.reminder_days or []):
             raise ValidationError({"reminder_days": _("Each number must be smaller than the number of voting days.")})
 
@@ -196,7 +195,6 @@ class DecisionRule(models.Model):
 
     @quorum.setter
     def quorum(self, share: Fraction) -> None:
-        """Store the share of founders that must vote as a numerator and a denominator."""
         self.quorum_numerator, self.quorum_denominator = share.as_integer_ratio()
 
     @property
@@ -206,7 +204,6 @@ class DecisionRule(models.Model):
 
     @quorum_choice.setter
     def quorum_choice(self, choice: str) -> None:
-        """Set the quorum from a form value."""
         self.quorum = Fraction(choice.removeprefix(">"))
         self.quorum_is_exclusive = choice.startswith(">")
 
@@ -364,7 +361,6 @@ def _describe_threshold(kind: str, share: Fraction, entitled: int) -> str:
 
 
 def describe_voting_period(days: int) -> str:
-    """Return a translated sentence that says how many days voting takes."""
     return ngettext(
         "Voting takes %(days)d day, or less if the result is clear sooner.",
         "Voting takes %(days)d days, or less if the result is clear sooner.",

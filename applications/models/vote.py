@@ -146,7 +146,6 @@ class Vote(models.Model):
         triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
-        """Return the founder's name and its choice."""
         return f"{self.founder}: {self.get_choice_display()}"
 
     @property
@@ -217,5 +216,4 @@ class Recusal(models.Model):
         triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
-        """Return the founder's name and the kind of its conflict of interest."""
         return f"{self.founder}: {self.get_interest_display()}"

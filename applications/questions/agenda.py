@@ -26,17 +26,14 @@ class NumberedDecision:
     count: Count | None
 
     def __str__(self) -> str:
-        """Return the text with its number."""
         return f"{self.number}. {self.text}"
 
     @property
     def rule(self) -> str:
-        """The sentence that names the majority."""
         return name_majority(self.majority)
 
     @property
     def votes(self) -> str:
-        """The sentence with the numbers of votes. It is empty without a count."""
         if self.count is None:
             return ""
         return _("For – %(for)d, against – %(against)d, abstained – %(abstain)d.") % self.count

@@ -55,12 +55,10 @@ def series_of(question_topic: str, member_pk: int) -> str:
 
 
 def recall_emails(question: Question, *mails: str) -> None:
-    """Recall the question's unsent emails of these kinds."""
     OutgoingMail.objects.filter(topic=question.topic, kind__in=mails).recall()
 
 
 def email_staff(question: Question, mail: str, **about: object) -> None:
-    """Queue the email named `mail` to the staff who work on ballots."""
     copies = [_Copy(question.topic, "desk:applications", recipient) for recipient in staff_recipients()]
     _queue(question, mail, copies, about)
 

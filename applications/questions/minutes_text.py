@@ -105,7 +105,6 @@ def _agenda_sections(question: Question, content: MinutesData) -> list[MinutesDa
 
 
 def _remarks_section(question: Question) -> list[MinutesData]:
-    """Return the section with the coordinator's remarks as a one-item list, which is empty without any."""
     if not question.remarks:
         return []
     return [{"heading": _("The coordinator’s remarks"), "text": question.remarks}]

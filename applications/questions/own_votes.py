@@ -30,12 +30,10 @@ class AwaitedVote:
 
     @property
     def url(self) -> str:
-        """The URL path of the member's ballot paper."""
         return reverse("ballots:question-vote", args=[self.question.pk, self.member.pk])
 
     @property
     def action(self) -> str:
-        """The label of the button that leads to the ballot paper."""
         if self.obstacle:
             return _("Read the question")
         return _("Read and vote")

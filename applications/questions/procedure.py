@@ -39,7 +39,6 @@ class QuestionProcedure(Procedure):
     recordable_choices = Vote.CAST
 
     def members_voted_for(self, user: User) -> list[Member]:
-        """Return those of the user's members that are entitled."""
         return list(self.question.ballot.entitled.filter(pk__in=voting_roles().filter(user=user).values("member")))
 
     def lock_and_check_votes_for(self, user: User, member: Member) -> bool:
@@ -74,7 +73,6 @@ class QuestionProcedure(Procedure):
         return False
 
     def closed_error(self) -> VotingClosed:
-        """Return the exception that speaks of a question."""
         return VotingClosed(_("Voting on this question is closed. Your vote was not recorded."))
 
     def check_paper_date(self, decided_on: date) -> None:
@@ -105,7 +103,6 @@ class QuestionProcedure(Procedure):
         return complete_content(self.question, content)
 
     def word_minutes(self, minutes: Minutes) -> MinutesData:
-        """Word the result of a written vote."""
         return word_content(minutes)
 
     def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:

@@ -87,7 +87,6 @@ take_back_by_log_in = _authenticate_representative(withdraw_view)
 @require_safe
 @staff_entry_checks_required
 def serve_question_file(request: HttpRequest, pk: int, file_pk: int) -> HttpResponseBase:
-    """Serve a file that is part of the proposed decision."""
     question = _readable_question_or_404(request, pk)
     return attachment_response(request, get_object_or_404(question.documents, pk=file_pk))
 

@@ -44,13 +44,11 @@ MOST_VOTING_DAYS = 90
 
 
 def validate_last_day(day: date) -> None:
-    """Raise ValidationError unless a vote that opens today can end on this day."""
     if not 1 <= (day - timezone.localdate()).days <= MOST_VOTING_DAYS:
         raise ValidationError(_("Choose a day from tomorrow to %(days)d days ahead.") % {"days": MOST_VOTING_DAYS})
 
 
 def validate_decisions(decisions: Sequence[Decision]) -> None:
-    """Raise ValidationError unless there are no decisions, or several within the limits."""
     if len(decisions) == 1:
         raise ValidationError(_("Write a second decision, or move this one to the field above."))
     if len(decisions) > MOST_DECISIONS or not all(0 < len(one["text"]) <= DECISION_LENGTH for one in decisions):

@@ -206,7 +206,6 @@ def refuse_duplicate(application: Application) -> None:
 
 
 def already_member_message(application: Application) -> str:
-    """Return an error message if a current member has the same company or VAT code, or else an empty string."""
     members = Member.objects.exclude(status=Member.Status.FORMER)
     if application.company_code and members.filter(company_code=application.company_code).exists():
         return _("An organisation with this company code is already a member of the cluster.")

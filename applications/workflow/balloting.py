@@ -176,7 +176,6 @@ def why_cannot_remind(subject: Subject) -> str:
 
 
 def early_closing_message(ballot: Ballot) -> str:
-    """Return a message that the result is clear and when the ballot closes early, or "" if it will not close early."""
     if not ballot.closes_early_at:
         return ""
     moment = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")

@@ -114,7 +114,6 @@ def reasons_to_close(application: Application) -> list[ClosingReason]:
 
 
 def why_cannot_reopen(application: Application) -> str:
-    """Return an error message if the time to reopen the closed application has passed, or an empty string."""
     if timezone.localdate() > application.reopens_until:
         return _("It was closed more than 30 days ago. The organisation may apply again.")
     return ""
@@ -170,5 +169,4 @@ def check_may_reopen(application: Application) -> None:
 
 
 def status_before_closing(application: Application) -> Status:
-    """Return the status that the application had before it was closed."""
     return Status(application.history.exclude(status=Status.CLOSED).latest("pgh_id").status)

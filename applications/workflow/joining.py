@@ -302,7 +302,6 @@ def _save_answer_and_resubmit(application: Application, answer: str) -> None:
 
 
 def has_no_sent_rejection(application: Application) -> bool:
-    """Return whether no rejection has been sent to the applicant."""
     return application.applicant_told_at is None
 
 

@@ -40,7 +40,6 @@ def complete_content(application: Application, content: MinutesData) -> MinutesD
 
 
 def _serialise_municipality(municipality: Municipality | None) -> dict[str, str] | None:
-    """Return the municipality's code and its current name in each language, or None without a municipality."""
     if municipality is None:
         return None
     return {"code": municipality.code, **{code: getattr(municipality, f"name_{code}") for code in LANGUAGES}}
@@ -79,7 +78,6 @@ def word_content(minutes: Minutes) -> MinutesData:
 
 
 def _describe_decision(content: MinutesData) -> str:
-    """Return the sentence that states the founders' decision."""
     if content["count"]["entitled"] == 0:
         return _("No decision by ballot: all founders recused themselves. It is taken outside the portal.")
     return {
@@ -149,7 +147,6 @@ def _describe_how_founder_voted(founder: MinutesData) -> list[str]:
 
 
 def _describe_quorum(numbers: dict[str, int]) -> str:
-    """Return a sentence that says whether there was a quorum, and gives the numbers."""
     if numbers["entitled"] == 0:
         return _("There can be no quorum: all founders recused themselves.")
     if numbers["voted"] >= numbers["needed"]:

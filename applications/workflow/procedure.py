@@ -40,7 +40,6 @@ class AdmissionProcedure(Procedure):
     recordable_choices = tuple(Vote.Choice.values)
 
     def members_voted_for(self, user: User) -> list[Member]:
-        """Return the one founder for which the user votes, if any."""
         founder = founder_user_votes_for(user)
         return [founder] if founder else []
 
@@ -65,7 +64,6 @@ class AdmissionProcedure(Procedure):
         return any(founder.pk == member_pk for founder in self.members_voted_for(user))
 
     def closed_error(self) -> VotingClosed:
-        """Return the exception that speaks of an application."""
         return VotingClosed()
 
     def check_paper_date(self, decided_on: date) -> None:
@@ -82,7 +80,6 @@ class AdmissionProcedure(Procedure):
         set_status(self.application, Status.VOTING, decided_at=None)
 
     def save_outcome(self, status: Status, closed_at: datetime) -> None:
-        """Save the application's status and the time of the decision."""
         if status == Status.REJECTED:
             # The applicant must see no change until the coordinator sends the rejection, not even a new `updated_at`.
             save_fields(self.application, status=status, decided_at=closed_at)
@@ -96,7 +93,6 @@ class AdmissionProcedure(Procedure):
         return complete_content(self.application, content)
 
     def word_minutes(self, minutes: Minutes) -> MinutesData:
-        """Word the founders' decision on an admission."""
         return word_content(minutes)
 
     def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:
@@ -140,14 +136,11 @@ class AdmissionProcedure(Procedure):
         after: datetime | None = None,
         **about: object,
     ) -> None:
-        """Email the founders' voters."""
         among = ~Q(user=without) if without else Q()
         emails.email_vote_links(self.application, mail, members, among, after=after, **about)
 
     def email_staff(self, mail: str, **about: object) -> None:
-        """Email the staff who work on applications."""
         emails.email_staff(self.application, mail, **about)
 
     def recall_emails(self, *mails: str) -> None:
-        """Recall the application's emails."""
         emails.cancel_unsent_emails(self.application, *mails)

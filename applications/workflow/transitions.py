@@ -196,7 +196,6 @@ def verb(
     """
 
     def declare(act: Callable[Concatenate[S, By, P], R]) -> Verb[S, By, P, R]:
-        """Wrap the function in a `Verb` and add it to `VERBS`."""
         declared = Verb(
             act=act,
             actor=actor,
@@ -244,21 +243,18 @@ def set_status(application: Application, status: Status, **values: Any) -> None:
 
 
 def save_fields(record: Model, **values: Any) -> None:
-    """Set the given fields on the record and save only those fields."""
     for name, value in values.items():
         setattr(record, name, value)
     record.save(update_fields=[*values])
 
 
 def require_non_blank_text(text: str, message: str) -> str:
-    """Return the text without surrounding white space, or raise Refused with `message` if it is blank."""
     if not text.strip():
         raise Refused(message)
     return text.strip()
 
 
 def validate_or_refuse(validator: Callable[[Any], None], value: Any) -> None:
-    """Run a Django validator on the value, and raise Refused with its message if the value is invalid."""
     try:
         validator(value)
     except ValidationError as error:

@@ -72,7 +72,6 @@ def _answer_columns(answer: Answer) -> dict[str, Answer]:
 
 
 def _voting_manner(link: VoteLink | None) -> Vote.Manner:
-    """Return the manner of voting to store: by emailed link if there is a link, or else in the portal."""
     return Vote.Manner.MAIL_LINK if link else Vote.Manner.PAGE
 
 

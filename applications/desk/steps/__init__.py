@@ -64,7 +64,6 @@ class OfferedSteps:
 
 
 def next_steps(application: Application) -> list[type[ApplicationStep]]:
-    """Return the steps that the coordinator can take on the application now."""
     return [step for step in IN_ORDER if step.verb.refusal(application) is None]
 
 

@@ -106,7 +106,6 @@ class Admit(ApplicationStep):
             )
 
     def add_announcement_fields(self, language: str, label_suffix: str) -> None:
-        """Add the subject and text fields of the announcement email in one language, prefilled with the usual text."""
         usual = current_wording(self.announcement, language)
         subject_label = gettext("Subject")
         text_label = gettext("Text")
@@ -124,7 +123,6 @@ class Admit(ApplicationStep):
 
     @property
     def announcement_fields(self) -> list[forms.BoundField]:
-        """Return the bound fields for the subject and text of the announcement email."""
         return [field for field in self.visible_fields() if field.name.startswith(("subject_", "text_"))]
 
     def clean_joined_on(self) -> date:
@@ -217,7 +215,6 @@ class Admit(ApplicationStep):
 
     @cached_property
     def unsaved_member_and_post(self) -> tuple[Member, Post]:
-        """Return the member and the news post that the admission would create, without saving them."""
         member = admission.build_unsaved_member(self.record, self.post_form.corrections())
         member.joined_on = self.shown_value("joined_on") or member.joined_on
         return member, build_new_member_post(member, self.post_form.texts())

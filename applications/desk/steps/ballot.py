@@ -41,7 +41,6 @@ class StepForVoters(ApplicationStep):
         self.may_appoint = works_on(user, DeskArea.MEMBERS)
 
     def describe_founders_without_voter(self, founders: list[Member]) -> list[str]:
-        """Return the warning that names the founders for which nobody can vote, if there are any."""
         with_voter = {role.member for role in emails.voting_representatives(founders)}
         names = [str(founder) for founder in founders if founder not in with_voter]
         if not names:
@@ -57,8 +56,6 @@ class StepForVoters(ApplicationStep):
 
 
 class OpenVoting(StepForVoters):
-    """Put the application to the founders' vote."""
-
     verb = balloting.open_voting
     usual_in = (Status.SUBMITTED,)
     title = _("Open the vote")
@@ -66,7 +63,6 @@ class OpenVoting(StepForVoters):
     done = _("The vote is open; the founders are being notified.")
 
     def preview(self) -> Preview:
-        """Describe who may vote, under which rule and until when, and list who will be emailed."""
         founders = list(Member.objects.founders())
         rule = DecisionRule.current()
         closes = timezone.localdate() + timedelta(days=rule.voting_days)
@@ -99,8 +95,6 @@ class OpenVoting(StepForVoters):
 
 
 class RemindVoters(StepForVoters):
-    """Email a reminder to the founders that have not voted."""
-
     verb = balloting.remind_voters
     usual_in = (Status.VOTING,)
     title = _("Remind those who have not voted")
@@ -108,7 +102,6 @@ class RemindVoters(StepForVoters):
     done = _("The reminder is on its way.")
 
     def preview(self) -> Preview:
-        """Name the founders that have not voted, and list who will be emailed."""
         missing = self.record.ballot.missing
         return Preview(
             [
@@ -139,7 +132,6 @@ class ExtendVoting(ApplicationStep):
     reason = textarea_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
 
     def preview(self) -> Preview:
-        """Describe from which day the extra voting days are counted, and list who will be emailed."""
         ballot = self.record.ballot
         start = max(ballot.last_day, timezone.localdate())
         return Preview(
@@ -162,7 +154,6 @@ class CloseVoting(ApplicationStep):
     done = _("The vote is closed and the minutes are written.")
 
     def preview(self) -> Preview:
-        """State the outcome that closing the ballot now would give, and list who will be emailed."""
         ballot = self.record.ballot
         outcome = Ballot.Outcome(ballot.tally(settled=True).if_closed_now)
         return Preview(
@@ -187,7 +178,6 @@ class ReopenVoting(ExtendVoting):
     days = forms.IntegerField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
 
     def preview(self) -> Preview:
-        """Describe what reopening the vote does to the earlier decision and votes, and list who will be emailed."""
         if self.record.terms_sent_at:
             effect = _("The applicant is emailed that the decision is being reviewed, and asked not to pay or sign.")
         elif self.record.status == Status.APPROVED:

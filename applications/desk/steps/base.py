@@ -40,7 +40,6 @@ class ApplicationStep(Step[Application]):
 
     @classmethod
     def is_usual_for(cls, application: Application) -> bool:
-        """Return whether this is the coordinator's usual next step on the application."""
         return application.status in cls.usual_in
 
     @classmethod
@@ -91,7 +90,6 @@ class ApplicationStep(Step[Application]):
         return self.fields[name].to_python(self[name].value())
 
     def take(self, by: User) -> "StrOrPromise":
-        """Run this step's workflow action as the user `by` with the cleaned data, and return the success message."""
         self.verb(self.record, by, **self.cleaned_data)
         return self.done
 
@@ -99,11 +97,9 @@ class ApplicationStep(Step[Application]):
 def textarea_field(
     label: "StrOrPromise", help_text: "StrOrPromise", max_length: int = 5000, rows: int = 6, **options: Any
 ) -> forms.CharField:
-    """Return a form field for free text, shown as a text area."""
     widget = forms.Textarea(attrs={"rows": rows})
     return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)
 
 
 def date_picker_field(**options: Any) -> forms.DateField:
-    """Return a date field that uses the browser's date picker."""
     return forms.DateField(widget=forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d"), **options)

@@ -39,7 +39,6 @@ class Reject(ApplicationStep):
     reason = textarea_field(_("Reason"), _("The applicant reads exactly these words."))
 
     def preview(self) -> Preview:
-        """Warn that the rejection is final, and list who will be emailed."""
         if self.record.status == Status.REJECTED:
             effect = _("The decision is against the application. Once the applicant knows, it cannot be undone.")
         else:
@@ -65,14 +64,12 @@ class Close(ApplicationStep):
     words = textarea_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Offer only the closing reasons that are allowed for this application."""
         super().__init__(*args, **kwargs)
         field = self.fields["reason"]
         if isinstance(field, forms.ChoiceField):
             field.choices = [(reason.value, reason.label) for reason in closing.reasons_to_close(self.record)]
 
     def preview(self) -> Preview:
-        """Describe the effect of closing the application, and until when it can be reopened."""
         sentences: list[StrOrPromise] = [
             _("The application ends without a decision, and the organisation may apply again."),
             _("The applicant gets an email with the reason and your explanation. No email is sent for spam."),
@@ -133,7 +130,6 @@ class WithdrawForApplicant(ApplicationStep):
     )
 
     def preview(self) -> Preview:
-        """Describe the effect of the withdrawal, and list who will be emailed."""
         application = self.record
         voters = []
         if application.status == Status.VOTING:

@@ -49,7 +49,6 @@ class RequestInformation(ApplicationStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the coordinator's previous question and its section, if any, and the default deadline."""
         super().__init__(*args, **kwargs)
         sections = [("", _("The whole application")), *self.record.section_choices]
         cast(forms.ChoiceField, self.fields["section"]).choices = sections
@@ -63,7 +62,6 @@ class RequestInformation(ApplicationStep):
         return application.status == Status.INFORMATION_REQUESTED and application.waits_for_coordinator
 
     def preview(self) -> Preview:
-        """Describe the effect of sending the question, and list who will be emailed."""
         if self.record.status == Status.INFORMATION_REQUESTED:
             effect = _("The applicant gets this question in place of the earlier one.")
         else:
@@ -75,8 +73,6 @@ class RequestInformation(ApplicationStep):
 
 
 class RecordAnswer(ApplicationStep):
-    """Record an answer that the applicant gave by email or phone."""
-
     verb = joining.record_answer
     usual_in = (Status.INFORMATION_REQUESTED,)
     title = _("Record the applicant’s answer")
@@ -90,5 +86,4 @@ class RecordAnswer(ApplicationStep):
     )
 
     def preview(self) -> Preview:
-        """Describe the change of status that recording the answer causes."""
         return Preview([_("The status becomes “%(status)s” again.") % {"status": Status.SUBMITTED.label}])

@@ -80,7 +80,6 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
             self.add_vote_fields(self.record.ballot.recordable)
 
     def add_vote_fields(self, recordable: list[Member]) -> None:
-        """Add an optional radio field for entering the vote of each founder in `recordable`."""
         for stand in self.stands:
             if stand.founder not in recordable:
                 continue
@@ -187,7 +186,6 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
 
 
 def vote_field_name(founder: Member) -> str:
-    """Return the name of the form field for this founder's vote."""
     return f"vote_{founder.pk}"
 
 

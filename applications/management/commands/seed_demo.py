@@ -70,7 +70,6 @@ class Command(BaseCommand):
     help = "Makes the demo accounts and example applications; only with DEMO=1; safe to run again."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add an optional argument for the path of the file that describes the cluster and its founders."""
         parser.add_argument("file", nargs="?", type=Path, default=OWN_FILE, help="the cluster's file; ours by default")
 
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
@@ -162,7 +161,6 @@ def _describe_demo_accounts() -> str:
 
 
 def _describe_account_role(account: User) -> str:
-    """Describe the role of a demo account in a few words."""
     if account.is_staff:
         return "coordinator, works in /admin/"
     roles = [f"{each.role} of {each.member.name}" for each in account.representations.select_related("member")]
@@ -170,7 +168,6 @@ def _describe_account_role(account: User) -> str:
 
 
 def _build_demo_user(local_part: str, password_hash: str, first_name: str, **fields: Any) -> User:
-    """Return an unsaved demo user with the email address `<local_part>@example.org`."""
     return User(
         email=f"{local_part}@example.org",
         password=password_hash,
@@ -262,7 +259,6 @@ def _create_demo_contacts(contacts: dict[str, dict[str, str]], members: dict[str
 
 
 def _create_demo_notes_task_and_email(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
-    """Create the coordinator's notes and task about the member, and the record of an email to it."""
     now = timezone.now()
     for entry in dealings["notes"]:
         moment = now - timedelta(days=entry.pop("days_ago"))

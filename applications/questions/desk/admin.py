@@ -20,7 +20,6 @@ class QuestionAdmin(AdminWithOverview[Question]):
     change_title = _("Written vote")
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Question]:
-        """Return the questions with their ballots and rules."""
         return Question.objects.select_related("ballot__rule")
 
     def get_urls(self) -> list[URLPattern]:
@@ -29,9 +28,7 @@ class QuestionAdmin(AdminWithOverview[Question]):
         return [url for url in super().get_urls() if url.name in served]
 
     def overview(self, request: HttpRequest, record: Question) -> HttpResponse:
-        """Redirect to the question's overview."""
         return redirect("admin:question", record.pk)
 
     def changelist_view(self, request: HttpRequest, extra_context: object = None) -> HttpResponse:
-        """Redirect to the list of written votes."""
         return redirect("admin:questions")

@@ -40,7 +40,6 @@ RULE_HINTS = {
 
 
 def suggest_last_day() -> date:
-    """Return the day two weeks from today."""
     return timezone.localdate() + timedelta(weeks=2)
 
 
@@ -92,7 +91,6 @@ class QuestionForm(Prompts, forms.Form):
     )
 
     def __init__(self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None) -> None:
-        """State the limits of the files, and add the fields for several decisions."""
         super().__init__(data, files)
         self.fields["files"].help_text = gettext(
             "PDF, documents, workbooks or slides: at most %(count)d, up to %(size)s each."
@@ -151,7 +149,6 @@ class QuestionForm(Prompts, forms.Form):
         return str(self.fields["text"].clean(clean_text(self.cleaned_data["text"])))
 
     def clean_files(self) -> list[CheckedFile]:
-        """Refuse too many files."""
         files: list[CheckedFile] = self.cleaned_data["files"]
         if len(files) > settings.ATTACHMENTS_MAX:
             message = gettext("Too many files: the limit is %(count)d.")

@@ -18,7 +18,6 @@ TURNOUT = {
 
 
 def list_questions(desk: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    """List the open votes and then the others, each newest first."""
     questions = desk.get_queryset(request).annotate(**TURNOUT, has_ended=~Q(status=Question.Status.VOTING))
     page = page_of_rows(request, list(questions.defer("text").order_by("has_ended", "-pk")), attrgetter("pk"))
     return desk.show(request, "admin/applications/question/list.html", desk.list_title, page=page)

@@ -62,7 +62,6 @@ class OpeningStep(Step[Question]):
         return sha256(repr(shown).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Also refuse an empty electorate."""
         if not self.members.exists():
             return [gettext("There is nobody to vote.")]
         return super().obstacles()
@@ -99,7 +98,6 @@ class OpeningStep(Step[Question]):
         return gettext("The vote is open, but no voter can vote yet.")
 
     def success_url(self) -> str:
-        """Lead to the new vote."""
         return reverse("admin:question", args=[self.opened.pk])
 
 
@@ -123,13 +121,11 @@ class OpenQuestion(OpeningStep):
         super().__init__(data, question, user, written["last_day"])
 
     def obstacles(self) -> list[str]:
-        """Also refuse to correct a vote that can no longer be cancelled."""
         if self.corrects and (obstacle := CancelQuestion.obstacle(self.corrects)):
             return [obstacle]
         return super().obstacles()
 
     def preview(self) -> Preview:
-        """Describe the ballot, and say that it is final."""
         written = self.form.cleaned_data
         return Preview(
             [
@@ -158,7 +154,6 @@ class OpenQuestion(OpeningStep):
         return sentences
 
     def take(self, by: User) -> str:
-        """Open the vote."""
         self.opened = workflow.open_question(by, corrects=self.corrects, **self.form.cleaned_data)
         return self.describe_success()
 
@@ -190,11 +185,9 @@ class AskAgain(OpeningStep):
 
     @classmethod
     def obstacle(cls, record: Question) -> str:
-        """Ask the workflow."""
         return workflow.why_cannot_ask_again(record)
 
     def preview(self) -> Preview:
-        """Describe the new ballot, and what it keeps of the first."""
         return Preview(
             [
                 gettext("A new vote opens with the same text, files and majority. Everybody votes again."),
@@ -204,7 +197,6 @@ class AskAgain(OpeningStep):
         )
 
     def take(self, by: User) -> str:
-        """Open the new vote."""
         self.opened = workflow.ask_again(self.record, by, self.cleaned_data["last_day"])
         return self.describe_success()
 
@@ -251,7 +243,6 @@ def _show_form(desk: DeskAdmin, request: HttpRequest, form: QuestionForm, correc
 
 
 def ask_question_again(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
-    """Show or take the step that repeats a vote."""
     if request.method == "POST":
         workflow.lock_electorate()
     question = desk.get_editable_or_404(request, pk)

@@ -49,7 +49,6 @@ class PaperVoteStep(QuestionStep):
     )
 
     def __init__(self, *args: object, record: Question, **kwargs: object) -> None:
-        """Offer the members, with none of them chosen."""
         super().__init__(*args, record=record, **kwargs)
         self.stands = {str(stand.founder.pk): stand for stand in self.list_offered_stands()}
         choices = [(pk, _label_stand(stand)) for pk, stand in self.stands.items()]
@@ -64,7 +63,6 @@ class PaperVoteStep(QuestionStep):
         return str(VoteHistory.objects.filter(ballot=self.record.ballot, manner=Vote.Manner.RECORDED).count())
 
     def clean_member(self) -> Member:
-        """Return the chosen member."""
         return self.stands[self.cleaned_data["member"]].founder
 
     def success_url(self) -> str:
@@ -96,7 +94,6 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
         self.fields["scan"].help_text = limits % {"size": format_size_limit()}
 
     def list_offered_stands(self) -> list[FoundersVote]:
-        """Offer the members whose vote the workflow would record."""
         recordable = set(self.record.ballot.recordable)
         return [stand for stand in self.record.ballot.stands() if stand.founder in recordable]
 
@@ -110,7 +107,6 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
         return day
 
     def preview(self) -> Preview:
-        """Say how the vote counts, and that the member can object."""
         sentences = [
             gettext("The vote counts, and replaces any earlier paper vote. The minutes say who recorded it."),
             gettext("The member is told, if email reaches it. It can change the vote or object until voting ends."),
@@ -141,13 +137,11 @@ class RemovePaperVote(PaperVoteStep):
         return [stand for stand in self.record.ballot.stands() if stand.is_recorded]
 
     def obstacles(self) -> list[str]:
-        """Also refuse if there is nothing to choose."""
         if self.record.is_open and not self.stands:
             return [gettext("There is no paper vote that can be removed.")]
         return super().obstacles()
 
     def preview(self) -> Preview:
-        """Say what the step is for, and what becomes of the vote."""
         return Preview(
             [
                 gettext("Remove only a vote that was recorded by mistake. The minutes will give that as the reason."),
@@ -157,7 +151,6 @@ class RemovePaperVote(PaperVoteStep):
         )
 
     def take(self, by: User) -> str:
-        """Remove the vote."""
         member = self.cleaned_data["member"]
         self.verb(self.record, by, member)
         return gettext("%(member)s: the paper vote is removed.") % {"member": member}

@@ -23,19 +23,15 @@ from members.models import User
 
 
 class QuestionStep(Step[Question]):
-    """A step that runs a verb on a question."""
-
     verb: ClassVar[Verb]
 
     @classmethod
     def obstacle(cls, record: Question) -> str:
-        """Return why the verb would refuse, or an empty string."""
         if refusal := cls.verb.refusal(record):
             return refusal.message
         return ""
 
     def back_url(self) -> str:
-        """Lead to the question's overview."""
         return reverse("admin:question", args=[self.record.pk])
 
 
@@ -51,11 +47,9 @@ class ExtendQuestion(QuestionStep):
     reason = reason_field()
 
     def state(self) -> str:
-        """Return the present last day."""
         return self.record.ballot.last_day.isoformat()
 
     def clean_last_day(self) -> date:
-        """Accept only a later day that the workflow allows."""
         day: date = self.cleaned_data["last_day"]
         first = self.record.ballot.last_day + timedelta(days=1)
         last = self.record.ballot.last_day + timedelta(days=workflow.MOST_VOTING_DAYS)
@@ -65,7 +59,6 @@ class ExtendQuestion(QuestionStep):
         return day
 
     def preview(self) -> Preview:
-        """Name the present last day, and say who is told."""
         day = date_format(self.record.ballot.last_day, "DATE_FORMAT")
         return Preview(
             [
@@ -76,7 +69,6 @@ class ExtendQuestion(QuestionStep):
         )
 
     def take(self, by: User) -> str:
-        """Extend the vote to the chosen day."""
         added = self.cleaned_data["last_day"] - self.record.ballot.last_day
         self.verb(self.record, by, added.days, self.cleaned_data["reason"])
         return gettext("The vote was extended; those who vote are being notified.")
@@ -93,7 +85,6 @@ class CancelQuestion(QuestionStep):
     reason = reason_field()
 
     def preview(self) -> Preview:
-        """Say what is lost, and who is told."""
         return Preview(
             [
                 gettext("The portal will not count the votes or issue minutes. This cannot be undone."),
@@ -103,7 +94,6 @@ class CancelQuestion(QuestionStep):
         )
 
     def take(self, by: User) -> str:
-        """Cancel the vote."""
         self.verb(self.record, by, self.cleaned_data["reason"])
         return gettext("The vote was cancelled; those who vote are being notified.")
 
@@ -124,13 +114,11 @@ class WriteRemarks(QuestionStep):
     )
 
     def get_initial_for_field(self, field: forms.Field, field_name: str) -> object:
-        """Begin with the saved remarks."""
         if field_name == "remarks":
             return self.record.remarks
         return super().get_initial_for_field(field, field_name)
 
     def state(self) -> str:
-        """Return a fingerprint of the saved remarks."""
         return sha256(self.record.remarks.encode()).hexdigest()
 
     def why_stale(self) -> str:
@@ -139,7 +127,6 @@ class WriteRemarks(QuestionStep):
         return message % {"text": self.record.remarks or "–"}
 
     def preview(self) -> Preview:
-        """Say who will read the remarks, and until when they can be changed."""
         readers = gettext(
             "The minutes quote these words. The people of every member that may vote can read them there."
         )
@@ -153,6 +140,5 @@ class WriteRemarks(QuestionStep):
         )
 
     def take(self, by: User) -> str:
-        """Save the remarks."""
         self.verb(self.record, by, self.cleaned_data["remarks"])
         return gettext("The remarks were saved.")

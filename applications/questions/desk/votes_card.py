@@ -37,7 +37,6 @@ class MemberRow:
 
     @property
     def is_counted(self) -> bool:
-        """Whether the member has a vote to which it has not objected."""
         return self.manner is not None and not self.is_disputed
 
 
