@@ -7,7 +7,6 @@ from members.models import Member, User
 
 
 def founders_voters() -> Finding:
-    """Return a health check result that warns about founding members with nobody appointed to vote for them."""
     names = Member.objects.founders().lacking("voter").values_list("name", flat=True)
     if names:
         problem = f"nobody can vote for {', '.join(names)}"

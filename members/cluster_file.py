@@ -26,7 +26,6 @@ class AreasTable(Table):
     fields = ("name_lt", "name_en", "description_lt", "description_en")
 
     def build_record(self, key: str, entry: dict[str, Any], file: File) -> Area:
-        """Build an unsaved area of activity from one entry of the cluster's TOML file. `key` becomes its slug."""
         area = super().build_record(key, entry, file)
         area.slug = key
         area.position = list(self.entries(file)).index(key) + 1
@@ -44,7 +43,6 @@ class MembersTable(Table):
     filled_in = ("slug", "number")
 
     def build_record(self, key: str, entry: dict[str, Any], file: File) -> Member:
-        """Build an unsaved member from one entry of the cluster's TOML file, looking up its municipality by name."""
         member = super().build_record(key, entry, file)
         try:
             member.municipality = find_municipality_by_name(
@@ -78,7 +76,6 @@ class FoundersTable(MembersTable):
     comes_whole = True
 
     def build_record(self, key: str, entry: dict[str, Any], file: File) -> Member:
-        """Build an unsaved founder from one entry of the cluster's TOML file, and mark it if it is the coordinator."""
         founder = super().build_record(key, entry, file)
         founder.is_founder = True
         founder.is_coordinator = key == file.get("coordinator")

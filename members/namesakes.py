@@ -17,7 +17,6 @@ class ListedMember(Protocol):
 
 
 def name_with_code(member: ListedMember) -> str:
-    """Return the member's name with its company code, or with its number if it has no code."""
     code = member.company_code or _("member no. %(number)d") % {"number": member.number}
     return f"{member.name} ({code})"
 

@@ -162,7 +162,6 @@ class Roles:
     """
 
     def __init__(self, user: User | AnonymousUser) -> None:
-        """Store the user whose roles are looked up on first use."""
         self.user = user
 
     @property
@@ -172,7 +171,6 @@ class Roles:
 
     @property
     def is_voter(self) -> bool:
-        """Return whether the user votes for an active founder."""
         votes = [held for held in self._current_roles if held.role == Representative.Role.VOTER]
         return any(held.is_founder and held.member_status == Member.Status.ACTIVE for held in votes)
 
@@ -183,7 +181,6 @@ class Roles:
 
     @property
     def active_member_pks(self) -> set[int]:
-        """Return the primary keys of the active members in which the user has any role."""
         return {held.member_pk for held in self._current_roles if held.member_status == Member.Status.ACTIVE}
 
     def may_edit(self, member: Member) -> bool:

@@ -15,12 +15,10 @@ PHOTO_RULE = "former-members-photos"
 
 
 def old_log_ins(period: timedelta) -> QuerySet[LogIn]:
-    """Return the log-in records that are older than the retention period."""
     return LogIn.objects.filter(at__lt=timezone.now() - period)
 
 
 def delete_old_log_ins(period: timedelta) -> int:
-    """Delete the log-in records that are older than the retention period, and return how many there were."""
     deleted, _by_model = old_log_ins(period).delete()
     return deleted
 
@@ -66,7 +64,6 @@ def photos_of_former_members(period: timedelta) -> QuerySet[MemberPhoto]:
 
 
 def delete_photos_of_former_members(period: timedelta) -> int:
-    """Delete the former members' photographs that are due, with their files, and return their number."""
     deleted, _by_model = photos_of_former_members(period).delete()
     return deleted
 

@@ -169,7 +169,6 @@ class AccountAdapter(DefaultAccountAdapter):
         return user
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:
-        """Record in the log-in history that an attempt had a wrong email address or password."""
         address = credentials.get("email", "")
         record_log_in_attempt(
             request, attempts.find_user_by_email(address), LogIn.Means.PASSWORD, LogIn.Refusal.WRONG, address=address

@@ -70,7 +70,6 @@ class PasskeyFormMixin(AccountPrompts):
 
 class LoginForm(AccountPrompts, account.LoginForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Build the log-in form, and let browsers offer passkeys in its email address field."""
         super().__init__(*args, **kwargs)
         # "webauthn" makes browsers offer passkeys in this field too.
         self.fields["login"].widget.attrs["autocomplete"] = "username webauthn"
@@ -100,7 +99,6 @@ class EmailRequestFormMixin(AccountPrompts):
 
 
 def _passkey_name_field(**options: Any) -> forms.CharField:
-    """Return the form field for a passkey's name."""
     help_text = _("So that you can tell your devices apart, for example, “work laptop”.")
     return forms.CharField(label=_("Name of the passkey"), max_length=60, help_text=help_text, **options)
 

@@ -93,14 +93,12 @@ def authentication_methods_used(request: HttpRequest, user: User) -> tuple[str, 
 
 @receiver(user_logged_in)
 def _record_successful_log_in(request: HttpRequest, user: User, **_context: Any) -> None:
-    """Record a successful log-in."""
     means, second_factor = authentication_methods_used(request, user)
     record_log_in_attempt(request, user, means, second_factor=second_factor)
 
 
 @receiver(login_code_rejected)
 def _record_wrong_code(request: HttpRequest, user: User, **_context: Any) -> None:
-    """Record a log-in attempt with a wrong emailed code."""
     record_log_in_attempt(request, user, LogIn.Means.CODE, LogIn.Refusal.WRONG)
 
 
@@ -108,6 +106,5 @@ def _record_wrong_code(request: HttpRequest, user: User, **_context: Any) -> Non
 def _record_wrong_second_factor(
     request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any
 ) -> None:
-    """Record a log-in attempt with a wrong second factor."""
     means, _second_factor = authentication_methods_used(request, user)
     record_log_in_attempt(request, user, means, LogIn.Refusal.WRONG, second_factor=authenticator.type)

@@ -23,7 +23,6 @@ LINK_SECONDS = 72 * 3600
 
 
 def _authenticator_pks(person: User) -> list[int]:
-    """Return the sorted primary keys of the person's authenticators."""
     return sorted(Authenticator.objects.filter(user=person).values_list("pk", flat=True))
 
 

@@ -33,14 +33,12 @@ def _desk_log_in_path(context: Context) -> str:
 
 
 def _describe_represented_member(context: Context) -> str:
-    """Return a sentence that names the member for which the account was made, or else an empty string."""
     if not context.get("represents"):
         return ""
     return _("You now represent “%(member)s” in the portal.") % {"member": context["represents"]}
 
 
 def _describe_desk_access_expiry(context: Context) -> str:
-    """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
     day = context["person"].desk_until
     if not day:
         return ""

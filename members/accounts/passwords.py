@@ -51,7 +51,6 @@ class GuessableValidator(CommonPasswordValidator):
             )
 
     def get_help_text(self) -> str:
-        """Return the advice to choose a password of several unrelated words."""
         return _("Several words that have nothing to do with each other, nor with the cluster, are a good password.")
 
 

@@ -64,7 +64,6 @@ class TrialSetUpForm(SetUpForm):
         return None
 
     def _create_administrator(self) -> User:
-        """Create the account of the person who filled in the form, in the language of the page."""
         address = clean_email_address(self.cleaned_data["email"]).lower()
         person = grant_desk_access(address, as_administrator=True)
         person.first_name = clean_line(self.cleaned_data["first_name"])
@@ -75,7 +74,6 @@ class TrialSetUpForm(SetUpForm):
 
 
 def is_unclaimed() -> bool:
-    """Return whether the portal has neither an administrator nor a cluster."""
     return not User.objects.filter(is_superuser=True).exists() and not Identity.objects.exists()
 
 

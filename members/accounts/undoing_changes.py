@@ -42,7 +42,6 @@ signer = signing.Signer(salt="members.people.account_changes")
 
 
 def undo_change_url(change: AccountChange) -> str:
-    """Return the absolute URL of the signed link that undoes this change of an account's credentials."""
     return settings.SITE_URL + reverse("stop-change", args=[signer.sign_object(change.pk)])
 
 

@@ -97,12 +97,10 @@ class ConfirmAddressView(ConfirmEmailView):
 
 @moves_url_token_to_cookie
 def confirm_email_view(request: HttpRequest, token: str) -> HttpResponseBase:
-    """Show the email verification page for the token of an emailed link."""
     return ConfirmAddressView.as_view()(request, key=token)
 
 
 def sessions_and_log_ins_view(request: HttpRequest) -> HttpResponse:
-    """List the user's sessions and past log-ins. On POST, end all their other sessions."""
     user = logged_in_user_or_403(request)
     if request.method == "POST":
         end_sessions(user, keep=request.session.session_key or "")
@@ -130,8 +128,6 @@ def log_in_again(request: HttpRequest) -> HttpResponse:
 
 
 class EmailAddressesView(EmailView):
-    """allauth's page of an account's email addresses."""
-
     def asks_who_reads(self) -> bool:
         """Return whether the page asks if colleagues still read the present address."""
         user = logged_in_user_or_403(self.request)

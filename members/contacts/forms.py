@@ -89,7 +89,6 @@ class DetailsAndListingForm(DetailsForm):
             del self.fields["in_contacts"]
 
     def save(self, commit: bool = True) -> User:
-        """Save the details, and the choice if the request has one."""
         choice = self.cleaned_data.get("in_contacts")
         if choice is not None:
             self.instance.in_contacts = choice

@@ -118,7 +118,6 @@ def preview_own_entry(user: User) -> ContactEntry:
 
 
 def contact_counts() -> ContactCounts:
-    """Count the listed people and the members that they represent."""
     counts = _listed_roles().aggregate(people=Count("user", distinct=True), members=Count("member", distinct=True))
     return ContactCounts(**counts)
 
@@ -129,7 +128,6 @@ def _current_roles() -> QuerySet[Representative]:
 
 
 def _listed_roles() -> QuerySet[Representative]:
-    """Return the current roles of the people who have agreed to be listed."""
     return _current_roles().filter(user__in_contacts=True)
 
 

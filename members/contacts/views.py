@@ -15,7 +15,6 @@ PAGE_SIZE = 30
 @require_safe
 @members_only_page
 def contact_list(request: HttpRequest) -> HttpResponse:
-    """List the people who have agreed to it, or those of them who match the search `q`."""
     query, warning = clean_query_with_warning(request.GET.get("q", ""))
     page = Paginator(search_people(query), PAGE_SIZE).get_page(request.GET.get("page"))
     context = {

@@ -44,7 +44,6 @@ def render_all_drawings() -> None:
 
 @cache
 def _render_svg_to_webp(name: str) -> _Rendering:
-    """Render the SVG file with this name."""
     png = render_svg_as_png((FOLDER / f"{name}.svg").read_bytes(), SIDE)
     picture = Image.open(BytesIO(png)).convert("RGB")
     size = picture.size

@@ -39,7 +39,6 @@ class ErasePerson(Step[User]):
         return self.erasure_request.asked_at.isoformat()
 
     def why_stale(self) -> str:
-        """Return the error saying that the person made or withdrew an erasure request while the page was open."""
         if self.erasure_request is None:
             return gettext("While this page was open, the person withdrew the request. Nothing has been erased.")
         return gettext("The person has asked for it since you opened this page. Look at it again.")
@@ -54,7 +53,6 @@ class ErasePerson(Step[User]):
         return erasure.describe_erasure_obstacles(self.record)
 
     def preview(self) -> Preview:
-        """Describe what erasing the person's data will do, for the confirmation page."""
         return Preview(erasure.describe_erasure_effects(self.record))
 
     def take(self, by: User) -> str:
@@ -83,7 +81,6 @@ class SuperuserStep(Step[User]):
     """The base of the steps whose obstacles depend on the superuser who takes them, `asked_by`."""
 
     def __init__(self, *args: Any, record: User, asked_by: User) -> None:
-        """Create the form for an action that the superuser `asked_by` performs on the account `record`."""
         self.asked_by = asked_by
         super().__init__(*args, record=record)
 
@@ -96,11 +93,9 @@ class ResetSecondFactor(SuperuserStep):
     log_message = gettext_noop("Asked to reset two-factor authentication.")
 
     def obstacles(self) -> list[str]:
-        """Return the reasons why this superuser cannot reset the person's second factor."""
         return lost_factor.describe_reset_obstacles(self.record, self.asked_by)
 
     def preview(self) -> Preview:
-        """Describe, for the confirmation page, the emailed link and what is removed once the person uses it."""
         make_sure = gettext(
             "First make sure, by phone or in person, that it is really this person who has lost the device."
         )
@@ -114,7 +109,6 @@ class ResetSecondFactor(SuperuserStep):
         return Preview([make_sure, emailed % {"address": self.record.email}, removed])
 
     def take(self, by: User) -> str:
-        """Email the person a link that resets their two-factor authentication, and return the success message."""
         person = self.record
         token = lost_factor.make_reset_token(person, by)
         emails.email_second_factor_reset_link(person, by, reverse("reset-second-factor", args=[token]))
@@ -127,7 +121,6 @@ class ChangeSuperuserStatus(SuperuserStep):
     new_status: ClassVar[bool]
 
     def obstacles(self) -> list[str]:
-        """Return the reasons why the person's superuser status cannot be changed."""
         person = self.record
         if person.is_superuser == self.new_status:
             return [gettext("Nothing was changed: this is already set.")]
@@ -160,7 +153,6 @@ class GrantSuperuser(ChangeSuperuserStatus):
     new_status = True
 
     def preview(self) -> Preview:
-        """Describe what the person may do as a superuser, for the confirmation page."""
         return Preview(
             [
                 gettext("The person may do everything at this desk, as you may: also give and take the right to it."),
@@ -177,5 +169,4 @@ class RevokeSuperuser(ChangeSuperuserStatus):
     new_status = False
 
     def preview(self) -> Preview:
-        """Explain on the confirmation page that the person stays staff after losing superuser status."""
         return Preview([gettext("The person still works at this desk; that right ends under Settings, Colleagues.")])

@@ -24,8 +24,6 @@ from members.models import Area, User
 
 
 class AreaForm(EditForm):
-    """The form for an area of activity, which needs a name in both languages."""
-
     prompts = {
         "name_lt": gettext_lazy("Enter the name in Lithuanian."),
         "name_en": gettext_lazy("Enter the name in English."),
@@ -62,7 +60,6 @@ class RemoveArea(Step[Area]):
         return [message % {"uses": "; ".join(uses)}]
 
     def preview(self) -> Preview:
-        """Explain on the confirmation page that the area disappears everywhere, and that this cannot be undone."""
         return Preview(
             [
                 _("Nothing uses this interest. It disappears from the forms, filters and public pages at once."),
@@ -71,7 +68,6 @@ class RemoveArea(Step[Area]):
         )
 
     def take(self, by: User) -> str:
-        """Log the deletion, delete the area, and return the success message."""
         area = self.record
         LogEntry.objects.log_actions(user_id=by.pk, queryset=Area.objects.filter(pk=area.pk), action_flag=DELETION)
         area.delete()
@@ -106,18 +102,15 @@ class AreaAdmin(DeskAdmin):
         lock_table(Area)
 
     def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[Any]:
-        """Return the name and description fields, and for an existing area also its position and slug."""
         fields = ["name_lt", "name_en", "description_lt", "description_en"]
         if obj:
             fields += ["position", "slug"]
         return fields
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:
-        """Allow the staff who manage members to delete areas of activity."""
         return works_on(request.user, DeskArea.MEMBERS)
 
     def save_model(self, request: HttpRequest, obj: Area, form: forms.ModelForm, change: bool) -> None:
-        """Save the area of activity. A new one gets a slug from its Lithuanian name, and is placed last."""
         if not change:
             obj.slug = free_slug(Area, obj.name_lt, Area.SLUG)
             obj.position = peek_next_number(Area, "position")

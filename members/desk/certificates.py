@@ -30,7 +30,6 @@ class IssueCertificate(Step[Member]):
         return ""
 
     def preview(self) -> Preview:
-        """Describe the new certificate for the confirmation page, and name the current one that it will revoke."""
         member = self.record
         message = gettext("%(name)s gets a certificate with today’s date and the next number.")
         sentences = [
@@ -51,13 +50,10 @@ class IssueCertificate(Step[Member]):
 
 
 class RevokeCertificate(Step[Member]):
-    """Revoke one of a member's certificates."""
-
     title = _("Revoke the certificate")
     is_final = True
 
     def __init__(self, *args: Any, certificate: Certificate) -> None:
-        """Create the form that confirms revoking this certificate."""
         self.certificate = certificate
         super().__init__(*args, record=certificate.member)
 
@@ -71,7 +67,6 @@ class RevokeCertificate(Step[Member]):
         return []
 
     def preview(self) -> Preview:
-        """Explain on the confirmation page that the certificate becomes invalid for good."""
         return Preview(
             [
                 gettext("The page to which the certificate’s code leads says that it is not valid."),
@@ -80,7 +75,6 @@ class RevokeCertificate(Step[Member]):
         )
 
     def take(self, by: User) -> str:
-        """Revoke the certificate and return the success message, or a warning if it was already revoked."""
         if not revoke_certificate(self.certificate, by):
             self.message_level = messages.WARNING
             return gettext("The certificate was revoked already.")
@@ -95,7 +89,6 @@ class CertificateSteps(DeskAdmin):
     """A base class of `MemberAdmin` that adds the views for issuing and revoking certificates."""
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs that issue and revoke a membership certificate."""
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/certificate/", wrap(self.issue_view), name="members_certificate_issue"),
@@ -104,13 +97,11 @@ class CertificateSteps(DeskAdmin):
         ]
 
     def issue_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Confirm (GET) or perform (POST) issuing a certificate to the member with this primary key."""
         if request.method == "POST":
             lock_table(Member)
         member = get_object_or_404(Member, pk=pk)
         return self.run_step(request, IssueCertificate(submitted_data(request), record=member))
 
     def revoke_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Confirm (GET) or perform (POST) revoking the certificate with this primary key."""
         certificate = get_object_or_404(Certificate, pk=pk)
         return self.run_step(request, RevokeCertificate(submitted_data(request), certificate=certificate))

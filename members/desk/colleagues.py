@@ -60,7 +60,6 @@ class DeskColleagueForm(Prompts, forms.Form):
     )
 
     def __init__(self, by: User, data: QueryDict | None = None) -> None:
-        """Create the form with which the user `by` gives a colleague staff access."""
         super().__init__(data)
         self.by = by
         self.person: User | None = None  # Stays None if the email address has no account yet.
@@ -180,13 +179,11 @@ def _lead_coordinator_or_403(request: HttpRequest) -> User:
 
 
 def hand_over_view(request: HttpRequest) -> HttpResponse:
-    """Preview (GET) or make (POST) the user's handover to a successor."""
     step = HandOver(submitted_data(request), record=_lead_coordinator_or_403(request))
     return desk_admin_for(User).run_step(request, step)
 
 
 def remove_access_view(request: HttpRequest, pk: int) -> HttpResponse:
-    """Preview (GET) or make (POST) the removal of a person's access to the desk."""
     by = _lead_coordinator_or_403(request)
     step = RemoveAccess(submitted_data(request), record=get_object_or_404(User, pk=pk), asked_by=by)
     return desk_admin_for(User).run_step(request, step)

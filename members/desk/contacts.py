@@ -30,7 +30,6 @@ class Contact:
     invitations: list[tuple[MemberInvitation, bool]] = field(default_factory=list)
 
     def __str__(self) -> str:
-        """Return the person's name, or else their email address."""
         return self.name or next(iter(self.emails), "")
 
     @property
@@ -42,7 +41,6 @@ class Contact:
 
     @property
     def has_closed_account(self) -> bool:
-        """Return whether the person has an account that is closed."""
         return self.account is not None and not self.account.is_active
 
     @property
@@ -54,7 +52,6 @@ class Contact:
 
     @property
     def job_title_and_roles(self) -> str:
-        """Return the person's job title and roles as one line, which also says if their account is closed."""
         parts = list(self.roles)
         if self.account and self.account.job_title:
             parts.insert(0, self.account.job_title)
@@ -63,7 +60,6 @@ class Contact:
         return " · ".join(parts)
 
     def add_phone_and_email(self, phone: PhoneNumber | str, email: str) -> None:
-        """Add a phone number and an email address, unless they are empty or listed already."""
         if isinstance(phone, PhoneNumber) and phone not in self.phones:
             self.phones.append(phone)
         if email and email.lower() not in self.emails:
@@ -95,7 +91,6 @@ def _representatives_of(member: Member) -> list[Contact]:
     """Return a contact for each person who has a role in the member, by their highest role."""
 
     def rank(role: Representative) -> tuple[bool, int, int]:
-        """Return the sort key of a role."""
         return not role.user.is_active, Representative.Role.values.index(role.role), role.pk
 
     contacts: dict[User, Contact] = {}

@@ -97,7 +97,6 @@ def _possible_duplicate_q(organisation: Organisation, model: type[Organisation])
 
 
 def _website_and_email_domains(organisation: Organisation) -> set[str]:
-    """Return the domains of the organisation's website and email addresses, except widely shared ones."""
     domains = {domain_of_url_or_email(getattr(organisation, name, "")) for name in FIELDS_WITH_DOMAIN}
     return domains - SHARED_DOMAINS - {""}
 

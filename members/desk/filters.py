@@ -29,7 +29,6 @@ class AreaFilter(admin.RelatedFieldListFilter):
     empty_label = _("no interests")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Set up the list filter, and label its choice for an empty value with `empty_label` instead of a dash."""
         super().__init__(*args, **kwargs)
         self.empty_value_display = escape(self.empty_label)
 
@@ -48,11 +47,9 @@ class LackingFilter(admin.SimpleListFilter):
     parameter_name = "lacks"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Offer a choice for each thing that a member can lack, such as a logo or a main representative."""
         return list(LACKS.items())
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter to the members that lack the chosen thing, such as a logo or a main representative."""
         value = self.value()
         if value == "owner":
             return queryset.filter(pk__in=uninvited_members_without_owner().values("pk"))
@@ -68,11 +65,9 @@ class InactiveFilter(admin.SimpleListFilter):
     parameter_name = "involvement"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Offer the one choice."""
         return [("none", _("no activity recorded in 12 months"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter to the inactive members if that is chosen."""
         if self.value() == "none":
             return without_recent_activity(queryset)
         return queryset
@@ -103,8 +98,6 @@ class SeeksFilter(TagFilter):
 
 
 class MemberOnFilter(TextFilter):
-    """A filter for the organisations that were members on a given date."""
-
     title = _("was a member on")
     parameter_name = "on"
     input_type = "date"
@@ -183,17 +176,13 @@ class MemberFilter(TextFilter):
 
 
 class RoleFilter(admin.SimpleListFilter):
-    """A filter for people by their role as a representative."""
-
     title = _("role")
     parameter_name = "role"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Offer each role of a representative as a choice, and also "no role"."""
         return [*Representative.Role.choices, ("none", _("no role"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter to the people who have the chosen role in some member, or to those who have no role at all."""
         role = self.value()
         if not role:
             return queryset
@@ -204,17 +193,13 @@ class RoleFilter(admin.SimpleListFilter):
 
 
 class LastLogInFilter(admin.SimpleListFilter):
-    """A filter for people by how long ago they last logged in."""
-
     title = _("last log-in")
     parameter_name = "last_log_in"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Offer the choices "in the last 30 days", "more than a year ago" and "never"."""
         return [("month", _("in the last 30 days")), ("year", _("more than a year ago")), ("never", _("never"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter to the people who last logged in within 30 days, over a year ago or never, as chosen."""
         if self.value() == "month":
             return queryset.filter(last_login__gte=timezone.now() - timedelta(days=30))
         if self.value() == "year":

@@ -42,15 +42,12 @@ class ColleagueStep(Step[User]):
     """The base of the steps that start and end on the page "Colleagues"."""
 
     def back_url(self) -> str:
-        """Return the URL of the list of colleagues."""
         return reverse("admin:colleagues")
 
     def extra_context(self) -> dict[str, Any]:
-        """Return the link above the title."""
         return {"back_link": Link(_("Colleagues"), self.back_url())}
 
     def open_tasks(self) -> QuerySet[Task]:
-        """Return the open tasks of the person whom the step concerns."""
         return Task.objects.open().filter(assignee=self.record)
 
     def describe_what_stays(self) -> list[str]:
@@ -102,7 +99,6 @@ class HandOver(ColleagueStep):
         return message % {"person": name_and_email(record.successor_at_desk)}
 
     def clean_email(self) -> str:
-        """Return the normalised address, unless it is the user's own or that of a closed account."""
         address = clean_email_address(self.cleaned_data["email"]).lower()
         person = users_with_address(address).first()
         if person == self.record:
@@ -114,7 +110,6 @@ class HandOver(ColleagueStep):
         return address
 
     def clean_email_again(self) -> str:
-        """Refuse an address that differs from the first one."""
         address = clean_email_address(self.cleaned_data["email_again"]).lower()
         if address != self.cleaned_data.get("email", address):
             raise forms.ValidationError(str(self.prompts["email_again"]))
@@ -133,7 +128,6 @@ class HandOver(ColleagueStep):
         return person
 
     def preview(self) -> Preview:
-        """Describe what passes to the successor and what stays, and render the emails."""
         if self.record.is_superuser:
             sentences = [_("Your successor becomes an administrator of the portal at once.")]
         else:
@@ -180,12 +174,10 @@ class RemoveAccess(ColleagueStep):
     title = gettext_lazy("Remove access")
 
     def __init__(self, *args: Any, record: User, asked_by: User) -> None:
-        """Create the form with which `asked_by` removes the access of `record`."""
         self.asked_by = asked_by
         super().__init__(*args, record=record)
 
     def obstacles(self) -> list[str]:
-        """Return the reason why this user cannot remove the person's access, if there is one."""
         if not self.record.is_staff:
             return [_("This person does not work at the desk.")]
         if self.record == self.asked_by:
@@ -195,7 +187,6 @@ class RemoveAccess(ColleagueStep):
         return []
 
     def preview(self) -> Preview:
-        """Describe what the person loses and what becomes of their work, and render the email to them."""
         person = self.record
         message = _("%(person)s loses all rights at the desk at once. The account and its history stay.")
         sentences = [message % {"person": name_and_email(person)}]

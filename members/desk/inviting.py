@@ -78,11 +78,9 @@ class InviteContacts(Step[Identity]):
                 del self.fields[name]
 
     def state(self) -> str:
-        """Return a checksum of the recipients."""
         return fingerprint_contacts(self.chosen)
 
     def obstacles(self) -> list[str]:
-        """Return why no invitation would be sent, if that is so."""
         if self.chosen:
             return []
         if self.invited_today:
@@ -92,7 +90,6 @@ class InviteContacts(Step[Identity]):
         ]
 
     def preview(self) -> Preview:
-        """Say who is invited and to what, and show the email with what has been typed."""
         count = len(self.chosen)
         if self.repeats:
             summary = ngettext(
@@ -132,7 +129,6 @@ class InviteContacts(Step[Identity]):
         return sender
 
     def take(self, by: User) -> str:
-        """Save the sender's name if it is new, and queue the invitations."""
         sender = self._named_sender()
         if sender.get_full_name() != by.get_full_name():
             sender.save(update_fields=NAME_FIELDS)
@@ -146,13 +142,11 @@ class InviteContacts(Step[Identity]):
         return self.back_url()
 
     def back_url(self) -> str:
-        """Return to the one member's overview, or else to the desk's start page."""
         if self.member:
             return reverse("admin:members_member_overview", args=[self.member.pk])
         return reverse("admin:index")
 
 
 def describe_sent_invitations(count: int) -> str:
-    """Return the message that says how many invitations have been queued."""
     message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
     return message % {"count": count}

@@ -143,11 +143,9 @@ def invitation_and_request_trails(
     about = {organisation: "organisation"}
 
     def invitation_text(message: "StrOrPromise") -> Describer:
-        """Return a function that fills in the message with an invitation's recipient and role."""
         return _make_message_describer(message, who=str, role=lambda invitation: invitation.get_role_display())
 
     def request_text(message: "StrOrPromise") -> Describer:
-        """Return a function that fills in the message with an access request's person and role."""
         return _make_message_describer(
             message, who=lambda request: request.person, role=lambda request: request.get_role_display()
         )

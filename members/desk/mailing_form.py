@@ -113,7 +113,6 @@ class MailingForm(EditForm):
         return [file for file in self.attached if file.pk not in removed and (file.name, file.size) not in uploaded]
 
     def validate_attachment_limits(self, new: list[CheckedFile]) -> None:
-        """Add an error if the email would have too many files after this edit, or if they are too large together."""
         sizes = [file.size for file in self.remaining_files()] + [file.content.size for file in new]
         if len(sizes) > settings.ATTACHMENTS_MAX:
             message = gettext("An email can have at most %(count)d files.")
@@ -126,7 +125,6 @@ class MailingForm(EditForm):
             self.add_error("new_files", message % {"total": filesizeformat(sum(sizes)), "size": format_size_limit()})
 
     def save_files(self) -> None:
-        """Attach the uploaded files to the saved mailing, and remove the ticked ones."""
         files = self.remaining_files()
         for upload in self.cleaned_data["new_files"]:
             file = MailFile()
@@ -137,7 +135,6 @@ class MailingForm(EditForm):
 
 
 def _render_remove_file_label(mailing: Mailing, file: MailFile) -> str:
-    """Return the HTML label of the checkbox that removes an attached file: a link to it, and its size."""
     url = reverse("admin:members_mailing_file", args=[mailing.pk, file.pk])
     size = filesizeformat(file.size)
     return format_html('<span><a href="{}" download>{}</a> <small>{}</small></span>', url, file.name, size)

@@ -56,7 +56,6 @@ class EnteredByMistake(TouchesFees):
         return register_corrections.why_payments_block_removal(member)
 
     def preview(self) -> Preview:
-        """Describe the effects of removing the wrongly entered member, for the confirmation page."""
         member = self.record
         sentences = [
             _("Use this only for an organisation that was never a member. If it has left, end its membership instead."),

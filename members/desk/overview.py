@@ -106,7 +106,6 @@ def _relations_skipped_if_empty(with_fees: bool) -> dict[str, Field]:
 
 
 def _open_requests_context(member: Member, filled: set[str], contacts: list[Contact]) -> dict[str, object]:
-    """Return the template context for the requests and invitations that wait for an answer."""
     context: dict[str, object] = {}
     if "recordchanges" in filled:
         context["record_change"] = RecordChange.waiting_of(member)

@@ -44,7 +44,6 @@ class PeopleStep(Step[Member]):
     roles = forms.MultipleChoiceField(label=_("Roles"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, record: Member, by: User, **kwargs: Any) -> None:
-        """Offer the roles that this member can have."""
         super().__init__(*args, record=record, **kwargs)
         self.change = PeopleChange(record, by)
         self.sentences: list[str] = []
@@ -60,7 +59,6 @@ class PeopleStep(Step[Member]):
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
-        """Refuse to give roles in a former member."""
         if record.status == Member.Status.FORMER:
             return gettext("This organisation is no longer a member of the cluster.")
         return ""
@@ -93,7 +91,6 @@ class PeopleStep(Step[Member]):
         return Preview(self.sentences)
 
     def take(self, by: User) -> str:
-        """Save the planned change."""
         self.change.save()
         if self.change.contact:
             # The member's history table leaves the contact person out, so that their details can be erased.
@@ -101,7 +98,6 @@ class PeopleStep(Step[Member]):
         return gettext("The list of people has been updated.")
 
     def entered_person(self) -> EnteredPerson:
-        """Return the person in the fields for a name, an email address and a phone number."""
         entered = self.cleaned_data
         return EnteredPerson.find(entered["email"], entered["name"], str(entered["phone"]))
 
@@ -144,7 +140,6 @@ class AddPerson(PeopleStep):
     phone = phone_field()
 
     def plan(self, roles: set[str]) -> None:
-        """Plan the roles of the entered person."""
         self.give_roles(self.entered_person(), roles)
 
 
@@ -175,7 +170,6 @@ class ChangeRole(ListedPersonStep):
     prompts = {"roles": _("Choose at least one role, or go back and press “Has left”.")}
 
     def obstacles(self) -> list[str]:
-        """Refuse a role to a contact person who has no email address."""
         if not self.person.email:
             return [gettext("A role needs an email address. First enter this person’s address under “Edit”.")]
         return super().obstacles()
@@ -255,7 +249,6 @@ class CorrectAddress(PersonHasLeft):
     roles = forms.MultipleChoiceField(label=_("Roles"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, listed: Contact, **kwargs: Any) -> None:
-        """Fill in the person's present details."""
         super().__init__(*args, listed=listed, **kwargs)
         self.initial.update(name=self.person.name, email=self.person.email, phone=self.person.phone)
         if self.is_contact and self.record.contact_email.lower() != self.person.email:
@@ -267,7 +260,6 @@ class CorrectAddress(PersonHasLeft):
             self.initial["phone"] = self.record.contact_phone or self.person.phone
 
     def plan(self, roles: set[str]) -> None:
-        """Plan the same person with the entered address."""
         if self.cleaned_data["email"].lower() == self.person.email:
             raise ValidationError({"email": gettext("This is the present address. Enter the correct one.")})
         super().plan(roles)
@@ -284,7 +276,6 @@ class CorrectAddress(PersonHasLeft):
         return Preview([*preview.lines, missed])
 
     def take(self, by: User) -> str:
-        """Save the change, and make up for the emails that went to the wrong address."""
         message = super().take(by)
         correction = AddressCorrection(self.record, self.person.email, self.entered_person().email, was_mistyped=True)
         return " ".join([message, *make_up_for_missed_emails(correction)])

@@ -12,12 +12,10 @@ if TYPE_CHECKING:
 
 
 def name_field() -> forms.Field:
-    """Return a field for the person's whole name."""
     return _field_like("contact_name", _("First and last name"))
 
 
 def email_field(*, required: bool = False) -> forms.Field:
-    """Return a field for the person's email address."""
     field = _field_like("contact_email", _("Email address"))
     field.required = required
     field.error_messages["invalid"] = _("Enter an email address, for example, vardas@example.org.")
@@ -25,7 +23,6 @@ def email_field(*, required: bool = False) -> forms.Field:
 
 
 def phone_field() -> forms.Field:
-    """Return a field for the person's phone number."""
     return _field_like("contact_phone", _("Phone (optional)"))
 
 

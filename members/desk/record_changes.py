@@ -30,14 +30,12 @@ class DecideRecordChange(Step):
     )
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
-        """Load the member's pending change request, and note whether the user chose to accept or refuse it."""
         self.change = RecordChange.waiting_of(record)
         super().__init__(*args, record=record, **kwargs)
         self.accepts = "refuse" not in self.data
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
-        """Return an error message if the member has no pending request to change its data, and otherwise ""."""
         if RecordChange.waiting_of(record):
             return ""
         return gettext("No answer is needed: the request has been answered or withdrawn.")
@@ -53,12 +51,10 @@ class DecideRecordChange(Step):
 
     @property
     def differences(self) -> list[Change]:
-        """Return the differences between the member's current values and the requested ones."""
         change = require_not_none(self.change)
         return diff_field_values(Member, snapshot_field_values(self.record, change.asked), change.after)
 
     def clean_answer(self) -> str:
-        """Require a reply to the member's representatives if their requested change is refused."""
         answer: str = self.cleaned_data["answer"]
         if not (answer or self.accepts):
             raise ValidationError(gettext("Write why it is refused: the member’s representatives read it."))
@@ -75,7 +71,6 @@ class DecideRecordChange(Step):
         return cleaned
 
     def preview(self) -> Preview:
-        """Describe what answering the member's change request will do, for the confirmation page."""
         return Preview(
             [
                 _("If you accept it, the record and the public page change at once."),

@@ -21,8 +21,6 @@ TITLED: list[Source] = []
 
 
 class Rename(Step):
-    """The step that changes a member's name and legal name, and optionally its slug."""
-
     title = _("Rename the member")
     button = _("Rename")
     stale = _("The member has another name since you opened this page. Look at it again.")
@@ -37,7 +35,6 @@ class Rename(Step):
     )
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
-        """Create the form for renaming the member `record`, prefilled with its current name and legal name."""
         self.current_names = snapshot_field_values(record, ["name", "legal_name"])
         super().__init__(*args, record=record, **kwargs)
         self.initial.update(self.current_names)
@@ -52,13 +49,11 @@ class Rename(Step):
         return search(self.current_names["name"], TITLED)
 
     def clean_name(self) -> str:
-        """Validate the new name as the model does, and refuse a name that another member has."""
         name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
         validate_name_unique(name, self.record)
         return name
 
     def preview(self) -> Preview:
-        """Explain on the confirmation page where the new name will appear, and that the old URL keeps working."""
         link = {"address": self.record.get_absolute_url()}
         sentences = [
             gettext("The new name will appear on the member’s page, in the directory and in the open data at once."),
@@ -70,7 +65,6 @@ class Rename(Step):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Save the member's new name and legal name, update its slug if requested, and return the success message."""
         member = self.record
         old_name = self.current_names["name"]
         member.name = self.cleaned_data["name"]

@@ -67,7 +67,6 @@ def _departed_member_rows(year: int) -> list[ReportRow]:
 
 
 def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[ReportRow]:
-    """Return one report row for each (member, date) pair, sorted by date and linked to the member's admin page."""
     rows = []
     for member, day in sorted(members_and_dates, key=itemgetter(1)):
         url = reverse("admin:members_member_overview", args=[member.pk])
@@ -125,7 +124,6 @@ def figures(year: int) -> list[ReportRow]:
 
 
 def message_count_rows(year: int) -> list[ReportRow]:
-    """Return the report's row that counts the messages which were sent to members through the portal."""
     messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
     return [ReportRow(_("Messages through the portal"), [messages.count()])]
 
@@ -257,11 +255,9 @@ def _define_member_count(
     """
 
     def count(first: date, last: date) -> int:
-        """Return how many members `members_between` selects for the period from `first` to `last`."""
         return members_between(first, last).values("pk").count()
 
     def url_for_year(year: int) -> str:
-        """Return the URL of the desk's member list, filtered to the members that are counted for this year."""
         return f"{reverse(MEMBER_LIST)}?{list_query.format(year=year)}"
 
     return Counted(title, count, url_for_year)

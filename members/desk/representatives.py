@@ -52,17 +52,14 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     readonly_fields: ClassVar[list] = [may_vote_from]
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Representative]:
-        """Return the representatives with their user and member loaded in the same query."""
         return super().get_queryset(request).select_related("user", "member")
 
     def get_formset(
         self, request: HttpRequest, obj: models.Model | None = None, **kwargs: Any
     ) -> type[BaseInlineFormSet]:
-        """Return the formset class, with `by` set to the logged-in user who is changing the roles."""
         formset = cast(type[RepresentativeFormSet], super().get_formset(request, obj, **kwargs))
         formset.by = logged_in_user_or_403(request)
         return formset
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:
-        """Allow the staff who manage members to remove a representative's role."""
         return works_on(request.user, DeskArea.MEMBERS)

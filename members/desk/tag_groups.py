@@ -26,14 +26,11 @@ def place_keeping_coverage(tag: Tag, group: TagGroup | None, *, was_term: bool) 
 
 
 class GroupChoiceForm(Prompts, forms.Form):
-    """The choice of an existing group, or the names of a new one."""
-
     group = forms.ModelChoiceField(TagGroup.objects.all(), label=_("Group"), required=False, empty_label=_("New group"))
     name_lt = TagGroup._meta.get_field("name_lt").formfield(label=_("New group’s name (Lithuanian)"), required=False)
     name_en = TagGroup._meta.get_field("name_en").formfield(label=_("New group’s name (English)"), required=False)
 
     def clean(self) -> None:
-        """Require both names for a new group, and none beside an existing one."""
         if self.errors:
             return
         for name in ("name_lt", "name_en"):

@@ -86,11 +86,9 @@ class UsedFilter(admin.SimpleListFilter):
     parameter_name = "used"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
-        """Return the filter's one choice."""
         return [("yes", gettext("Used by members"))]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
-        """Keep the tags that an active member offers or seeks, if the filter is set."""
         if self.value() == "yes":
             return queryset.filter(models.Exists(Member.objects.public().filter(member_uses_outer_tag_q())))
         return queryset
@@ -103,11 +101,9 @@ class GroupFilter(admin.SimpleListFilter):
     parameter_name = "group__id__exact"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
-        """Return the groups."""
         return [(str(group.pk), group.name) for group in TagGroup.objects.all()]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
-        """Keep the tags that are listed under the chosen group, if the filter is set."""
         if group_pk := parse_pk(TagGroup, self.value() or ""):
             return queryset.filter(pk__in=TagCoverage.objects.filter(groups__contains=[group_pk]).values("tag"))
         return queryset
@@ -163,7 +159,6 @@ class TagAdmin(DeskAdmin):
 
     @admin.display(description=_("members"), ordering="number")
     def members_with(self, tag: "WithAnnotations[Tag, TagColumns]") -> int:
-        """Return the number of members that use the tag."""
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
@@ -188,7 +183,6 @@ class TagAdmin(DeskAdmin):
 
     @admin.action(description=_("Merge the chosen tags into one"), permissions=["change"])
     def merge(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:
-        """Ask which of the selected tags should remain, then merge the others into it."""
         tags = list(queryset)
         kept = next((tag for tag in tags if str(tag.pk) == request.POST.get("kept")), None)
         if len(tags) < 2:
@@ -203,7 +197,6 @@ class TagAdmin(DeskAdmin):
 
     @admin.action(description=_("Move to a group…"), permissions=["change"])
     def move(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:
-        """Ask for an existing group or the names of a new one, then move the selected tags to it."""
         tags = list(queryset)
         form = GroupChoiceForm(request.POST if "asked" in request.POST else None)
         if not form.is_valid():

@@ -59,14 +59,12 @@ class AppointVoters(Step):
         return contact
 
     def adapt_to(self, user: Account) -> None:
-        """Tell the user how to vote for the coordinator, if it has no contact person."""
         for founder in self.founders:
             if founder.is_coordinator and not founder.contact_email and isinstance(user, User):
                 hint = gettext("To vote for it yourself, enter %(email)s.") % {"email": user.email}
                 self.fields[f"email_{founder.pk}"].help_text = hint
 
     def state(self) -> str:
-        """Return the founders that have no voter."""
         return " ".join(str(founder.pk) for founder in self.founders)
 
     def clean(self) -> dict[str, Any]:
@@ -89,7 +87,6 @@ class AppointVoters(Step):
         self.chosen[founder] = person
 
     def preview(self) -> Preview:
-        """Say when the voters can vote, and who is told."""
         return Preview(
             [
                 _("Each person below becomes a voter, and gets an account if they have none."),
@@ -100,7 +97,6 @@ class AppointVoters(Step):
         )
 
     def take(self, by: User) -> str:
-        """Appoint the voters, announce them, and say from when they can vote and which founders still have none."""
         with alerting_on_self_granted_access(by):
             for founder, person in self.chosen.items():
                 MemberInvitation(organisation=founder, role=VOTER).take_in(person.get_or_create_account())
@@ -113,15 +109,12 @@ class AppointVoters(Step):
         return message
 
     def back_url(self) -> str:
-        """Return the URL of the desk's start page."""
         return reverse("admin:index")
 
     @property
     def rows(self) -> list[tuple[Member, forms.BoundField, forms.BoundField]]:
-        """Each founder with its two fields."""
         return [(founder, self[f"name_{founder.pk}"], self[f"email_{founder.pk}"]) for founder in self.founders]
 
     def extra_context(self) -> dict[str, Any]:
-        """Add the voters who are appointed already."""
         voters = Representative.objects.filter(role=VOTER, member__in=Member.objects.founders(), user__is_active=True)
         return {"voters": voters.select_related("member", "user").order_by("member", "pk")}

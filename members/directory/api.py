@@ -129,7 +129,6 @@ def paginate_results(request: HttpRequest, rows: QuerySet, size: int, number: in
     last = paginator.num_pages
 
     def page_url(number: int) -> str:
-        """Return the absolute URL of this page number, with the other query parameters unchanged."""
         params["page"] = str(number)
         return f"{settings.SITE_URL}{request.path}?{params.urlencode()}"
 

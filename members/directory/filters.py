@@ -35,7 +35,6 @@ class Filter(NamedTuple):
     counts: Counter[str]  # The number of members that each value finds.
 
     def render_visible_checkboxes(self) -> SafeString:
-        """Return the HTML checkboxes of the filter's first CHOICES_OPEN choices, which are shown without unfolding."""
         return self.render_checkboxes(self.choices[:CHOICES_OPEN])
 
     def render_collapsed_checkboxes(self) -> SafeString:
@@ -47,7 +46,6 @@ class Filter(NamedTuple):
         return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
 
     def render_checkboxes(self, choices: list[ShownTag]) -> SafeString:
-        """Return the escaped HTML of a checkbox for each of `choices`, ticked if its value is chosen."""
         boxes = [
             _render_checkbox(self.name, choice, choice.value in self.chosen, self.counts[choice.value])
             for choice in choices
@@ -135,7 +133,6 @@ def count_members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> 
 
 
 def _count_members_by_value(name: str, members: list[Facets]) -> Counter[str]:
-    """Count how many members have each value of the directory filter `name`, such as "kind" or "offers"."""
     if name == "role":
         return Counter("founder" if member.is_founder else "member" for member in members)
     if name in ("kind", "municipality"):

@@ -61,7 +61,6 @@ def arrange_photos_in_rows(photos: Iterable[MemberPhoto]) -> list[PhotoRow]:
 
 
 def _shape_of(photo: MemberPhoto) -> str:
-    """Return the name of the photograph's shape, one of SHAPES."""
     width, height = photo.size
     return next(name for name, lowest_ratio in SHAPES if width / height >= lowest_ratio)
 

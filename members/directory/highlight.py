@@ -83,7 +83,6 @@ class Highlighter:
         return excerpt
 
     def _search_words_matching(self, word: str) -> set[str]:
-        """Return those words of the search that this word of a text matches."""
         if word not in self._matched:
             self._matched[word] = {typed for typed in self.words if self._matches(word, typed)}
         return self._matched[word]
@@ -136,5 +135,4 @@ def matching_former_name(member: Member, wanted: list[str]) -> str:
 
 
 def highlight(text: str, wanted: list[str] | None) -> SafeString:
-    """Return `text` as escaped HTML, with the words that match the search terms `wanted` in <mark> elements."""
     return Highlighter(wanted or []).mark(text)

@@ -124,7 +124,6 @@ class MessageForm(Prompts, forms.Form):
 
     @property
     def sole_represented_member(self) -> Member | None:
-        """Return the member on whose behalf the author writes if they represent exactly one, or else None."""
         return self.writers[0] if len(self.writers) == 1 else None
 
     @property
@@ -136,7 +135,6 @@ class MessageForm(Prompts, forms.Form):
         return User(email=data["email"].lower(), first_name=data["name"], language=current_language())
 
     def add_confirmation_code_field(self) -> None:
-        """Add the field in which an anonymous author enters the emailed confirmation code, and set `asks_code`."""
         self.asks_code = True
         self.fields["code"] = forms.CharField(
             label=_("Code"), widget=forms.TextInput(attrs={"autocomplete": "one-time-code", "autofocus": True})
@@ -253,7 +251,6 @@ def _count_code_against_limits(request: HttpRequest, address: str) -> bool:
 
 
 def _confirmation_code_cache_key(form: MessageForm) -> str:
-    """Return the cache key of the code that confirms the email address of this valid message form's author."""
     return hash_limit_key("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
 
 
@@ -300,7 +297,6 @@ def recipients(member: Member) -> list[Recipient]:
 
 
 def _describe_why_unreachable(member: Member | None) -> str:
-    """Return a message that says why the member cannot be written to, or an empty string if it can."""
     if member is None:
         return "" if emails.coordinator_recipients() else _("The coordinator cannot be reached through the portal yet.")
     if member.status != Member.Status.ACTIVE:

@@ -76,7 +76,6 @@ class Match(NamedTuple):
 
     @property
     def customers_cell(self) -> MembersCell:
-        """Return the cell of those who seek it."""
         names = [self.tag.value]
         named = [
             Partner(member, join_html([]), message_form_url(member, "seeks", names))

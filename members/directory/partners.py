@@ -159,5 +159,4 @@ def _join_with_counterparts(fitting: list[ShownTag], counterparts: list[ShownTag
 
 
 def _tags_query_string(side: str, names: list[str]) -> str:
-    """Return a query string that repeats the parameter `side` for each tag's name."""
     return urlencode({side: names}, doseq=True, quote_via=quote)

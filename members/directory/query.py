@@ -71,7 +71,6 @@ class DirectoryQuery:
 
     @classmethod
     def from_params(cls, params: QueryDict) -> "DirectoryQuery":
-        """Create a directory query (search text, filters, sort order and view) from a URL's query parameters."""
         lists = {name: params.getlist(name) for name in cls.LISTS}
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
 
@@ -132,7 +131,6 @@ class DirectoryQuery:
                 self.add_unknown_value_errors(name, [value[:TAG_LENGTH]])
 
     def add_unknown_value_errors(self, name: str, values: list[str]) -> None:
-        """Add a message to `errors` for each of these unknown values of the parameter `name`."""
         message = _("There is no such value: “%(value)s” (%(name)s).")
         self.errors += [message % {"name": TITLES[name], "value": value} for value in values]
 
@@ -187,7 +185,6 @@ class DirectoryQuery:
 
     @property
     def offers_in_groups(self) -> set[str]:
-        """Return the names of all the offers in the chosen groups."""
         return {name for slug in self.group for name in self.groups[slug].offers}
 
     def filter_conditions(self) -> dict[str, Q]:
@@ -228,7 +225,6 @@ class DirectoryQuery:
 
 
 def _clean_parameter_values(values: list[str]) -> list[str]:
-    """Clean a parameter's values, drop empty and repeated ones, and limit their length and number."""
     cleaned = [clean_line(value)[:TAG_LENGTH] for value in values]
     distinct = dict.fromkeys(value for value in cleaned if value)
     return list(distinct)[:VALUES_MAX]

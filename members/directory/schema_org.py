@@ -10,7 +10,6 @@ from cluster_portal.identity.current import identity
 
 
 def cluster_json_ld() -> dict[str, Any]:
-    """Return the cluster as a schema.org Organization."""
     ours = identity()
     alternate_name = ""
     if ours.short_name != ours.name:

@@ -64,7 +64,6 @@ def social_image_view(request: HttpRequest, slug: str = "") -> HttpResponse:
 
 
 def load_font(weight: str, size: int) -> ImageFont.FreeTypeFont:
-    """Load Source Sans Pro in this weight and size."""
     return ImageFont.truetype(FONTS / f"SourceSansPro-{weight}.ttf", size)
 
 

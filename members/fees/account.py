@@ -43,7 +43,6 @@ class MemberAccount:
 
     @property
     def to_pay(self) -> Decimal:
-        """Return what is left to pay of those fees."""
         return sum((fee.left for fee in self.unpaid), ZERO)
 
     @property
@@ -91,7 +90,6 @@ def payable_fees() -> FeeQuerySet:
 
 
 def visible_fees(member: Member) -> QuerySet[Fee]:
-    """Return the fees that the member may see."""
     return fees_shown_to_members().filter(member=member)
 
 

@@ -56,7 +56,6 @@ class BillingEmails(AddressedTable[Billing]):
 
 
 def describe_billing_email_clearing(loss: AccessLoss) -> list[str]:
-    """Return the sentence that says that a person's loss clears the billing email, if it does."""
     billing = billing_details_of(loss.member)
     if not _should_clear_billing_email(billing, loss):
         return []
@@ -79,7 +78,6 @@ def describe_billing_email_to_check(loss: AccessLoss) -> list[str]:
 
 
 def _append_email_if_permitted(sentence: str, billing: Billing, loss: AccessLoss) -> str:
-    """Add the billing email to the sentence, if its reader may see the member's fees."""
     if loss.reader and (sees_fees(loss.reader) or is_owner(loss.reader, loss.member)):
         sentence += " " + _("The address is %(email)s.") % {"email": billing.email}
     return sentence

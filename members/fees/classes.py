@@ -22,7 +22,6 @@ class DescribedClass:
 
     @property
     def name(self) -> str:
-        """Return the name of the class."""
         return str(self.fee_class)
 
     @property

@@ -131,7 +131,6 @@ def _create_this_years_fees(books: "ExampleLedger", members: Mapping[str, Member
 
 
 def _morning_of(day: date) -> datetime:
-    """Return ten o'clock on this day."""
     return timezone.make_aware(datetime.combine(day, time(10)))
 
 
@@ -139,7 +138,6 @@ class ExampleLedger:
     """The coordinator's past work on fees. `payments` collects the payments, so that they are recorded together."""
 
     def __init__(self, account: FeeSettings, coordinator: User, today: date) -> None:
-        """Store the account, the coordinator and the demo's day, and start an empty list of payments."""
         self.account = account
         self.coordinator = coordinator
         self.today = today
@@ -187,7 +185,6 @@ class ExampleLedger:
         )
 
     def build_manual_payment(self, fee: Fee, day: date) -> Payment:
-        """Return an unsaved payment of the whole fee."""
         return Payment(fee=fee, amount=fee.amount, day=day, recorded_at=_morning_of(day), recorded_by=self.coordinator)
 
     def add_bank_payment(self, notice: PaymentNotice, amount: Decimal | None = None) -> None:
@@ -207,7 +204,6 @@ class ExampleLedger:
         self.payments.append(payment)
 
     def record_and_undo_payment(self, notice: PaymentNotice) -> None:
-        """Record a payment by hand, and undo it on the next day."""
         payment = self.build_manual_payment(notice.fee, timezone.localdate(notice.issued_at) + timedelta(days=2))
         ledger.record_payments([payment])
         reversal = ledger.build_reversal(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)

@@ -113,14 +113,12 @@ def build_refund_cancellation(refund: Payment, *, by: User) -> Payment:
 
 
 def _validate_reversal_totals(payment_pks: Collection[int]) -> None:
-    """Raise StepRefused if the reversals of one of these payments exceed it."""
     for payment in Payment.objects.filter(pk__in=payment_pks).annotate(reversed=Sum("reversals__amount")):
         if payment.amount + payment.reversed < 0:
             raise StepRefused(_("More cannot be undone than was paid. Nothing was changed."))
 
 
 def _validate_bank_entry_totals(entry_pks: Collection[int]) -> None:
-    """Raise StepRefused if the payments of one of these entries of bank statements exceed it."""
     for entry in BankEntry.objects.filter(pk__in=entry_pks).annotate(assigned=Sum("payments__amount")):
         if abs(entry.assigned) > abs(entry.amount):
             raise StepRefused(_("This payment has already been recorded. Nothing was changed."))

@@ -34,7 +34,6 @@ def render_notices_pdf(notices: Sequence[PaymentNotice], language: str) -> Attac
 
 
 def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponseBase:
-    """Return the response that shows a notice's PDF in the browser."""
     file = render_notices_pdf([notice], language)
     response = HttpResponse(file.content, content_type="application/pdf")
     response["Content-Disposition"] = f'inline; filename="{file.name}"'

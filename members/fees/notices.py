@@ -52,7 +52,6 @@ class SentNotices:
 
 
 def describe_members_without_email(members: Sequence[Member]) -> str:
-    """Return the sentences that ask the coordinator to pass on the notices of these members."""
     message = _("Nobody gets notices by email at: %(members)s. Download the notice from the fee’s page.")
     return message % {"members": format_short_member_list(members)}
 
@@ -68,7 +67,6 @@ def describe_why_fee_on_hold(fee: Fee) -> str:
 
 
 def format_short_member_list(members: Sequence[Member]) -> str:
-    """Return the members' names for a message. A long list ends with the number of the others."""
     names = ", ".join(str(member) for member in members[:MEMBERS_NAMED_MAX])
     if len(members) <= MEMBERS_NAMED_MAX:
         return names
@@ -76,7 +74,6 @@ def format_short_member_list(members: Sequence[Member]) -> str:
 
 
 def fees_awaiting_first_notice(year: int | None = None) -> FeeQuerySet:
-    """Return the fees that wait for their first notice, in this year or in any."""
     if year is None:
         return collectable_fees().unsent()
     return collectable_fees().unsent().filter(year=year)
@@ -92,7 +89,6 @@ def overdue_fees_to_remind_of(year: int | None = None) -> FeeQuerySet:
 
 
 def group_fees_by_member(fees: Iterable[Fee]) -> dict[int, list[Fee]]:
-    """Group the fees by the primary keys of their members, keeping their order."""
     grouped = defaultdict(list)
     for fee in fees:
         grouped[fee.member_id].append(fee)
@@ -125,7 +121,6 @@ def resend_notice(fee: Fee, by: User) -> SentNotices:
 
 
 def notify_of_new_amount(fee: Fee, by: User) -> SentNotices:
-    """Tell the member of one fee's new amount, as `notify_of_new_amounts` does."""
     return notify_of_new_amounts(fee.member, [fee], by)
 
 
@@ -201,7 +196,6 @@ def _create_notices(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
 
 
 def _email_notices_to_members(notices: list[PaymentNotice]) -> SentNotices:
-    """Email each member its notices."""
     by_payer = defaultdict(list)
     for notice in notices:
         by_payer[notice.fee.member_id].append(notice)

@@ -26,12 +26,10 @@ def erase_payer_if_unassigned(entry: BankEntry) -> None:
 
 
 def _entries_with_payer_data() -> QuerySet[BankEntry]:
-    """Return the entries that have anything to erase."""
     return BankEntry.objects.exclude(**ERASED)
 
 
 def entries_past_retention(period: timedelta) -> QuerySet[BankEntry]:
-    """Return the entries that still name their payers and are older than the retention period."""
     return _entries_with_payer_data().filter(day__lt=timezone.localdate() - period)
 
 

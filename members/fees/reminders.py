@@ -36,22 +36,18 @@ class Debtor:
 
     @property
     def left_to_pay(self) -> Decimal:
-        """Return what is left to pay of the fees."""
         return sum((fee.left for fee in self.fees), ZERO)
 
     @property
     def reminded_at(self) -> datetime | None:
-        """Return the time of the last reminder of any of the fees."""
         return max((fee.reminded_at for fee in self.fees if fee.reminded_at), default=None)
 
     @property
     def is_reminded_today(self) -> bool:
-        """Return whether the member has had today's reminder."""
         return self.reminded_at is not None and timezone.localdate(self.reminded_at) == timezone.localdate()
 
     @property
     def can_be_reminded(self) -> bool:
-        """Return whether the member can get a reminder now."""
         return bool(self.payer.recipients) and not self.is_reminded_today
 
     @property
@@ -65,12 +61,10 @@ class Debtor:
 
 
 def fees_not_reminded_lately(year: int | None = None) -> FeeQuerySet:
-    """Return `overdue_fees_to_remind_of` without those of members that were just reminded of an unpaid fee."""
     return _without_reminded_members(overdue_fees_to_remind_of(year))
 
 
 def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
-    """Leave out the fees of members that have just had a reminder of an unpaid fee."""
     reminded = Fee.objects.unpaid().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
     return fees.exclude(member__in=reminded.values("member"))
 

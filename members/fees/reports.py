@@ -65,7 +65,6 @@ def _sums_by_year(year: int) -> dict[int, FeeSums]:
 
 
 def _yearly_sums_table(sums: dict[int, FeeSums]) -> Listing:
-    """Return the table of sums, with a column for each year."""
     columns = sums.values()
     rows = [ReportRow(_("Charged"), [column.charged for column in columns])]
     if any(column.entry for column in columns):

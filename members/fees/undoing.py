@@ -15,7 +15,6 @@ from members.models import Fee, Payment, ReplacedPayment, User
 
 
 def manual_payments_replaced_by(payment: Payment) -> list[ReplacedPayment]:
-    """Return the payments by hand that this payment's credit has replaced."""
     if payment.bank_entry is None:
         return []
     replaced = payment.bank_entry.replacements.filter(payment__fee__in=Fee.objects.all())

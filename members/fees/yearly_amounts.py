@@ -53,7 +53,6 @@ class SuggestedFee:
 
     @property
     def months_charged(self) -> int:
-        """Return the number of months that are charged."""
         return months_to_charge(self.member.joined_on, self.year)
 
     @property
@@ -62,7 +61,6 @@ class SuggestedFee:
         return prorate_amount(self.fee_class.amount, self.months_charged)
 
     def as_fee(self, amount: Decimal) -> Fee:
-        """Return the unsaved fee with the suggested amount or another one."""
         return Fee(member=self.member, year=self.year, kind=Fee.Reason.YEARLY, amount=amount)
 
     @property
@@ -84,7 +82,6 @@ class SuggestedFee:
 
     @property
     def amount_warnings(self) -> list[str]:
-        """Return the reasons why the coordinator should check the amount."""
         doubts = []
         if self.lacks_size:
             doubts.append(_("Number of employees unknown"))

@@ -73,7 +73,6 @@ def _is_largest_value_concealed(values: list[int | Decimal], other_cover: int | 
 
 
 def round_to_two_significant_digits(value: int | Decimal) -> Decimal:
-    """Round a total to two significant digits."""
     exact = Decimal(value)
     return round(exact, 1 - exact.adjusted()).quantize(Decimal("0.01"))
 
@@ -107,7 +106,6 @@ def counts_removed_record() -> Exists:
 
 
 def miscounted_totals() -> QuerySet[PublishedTotal]:
-    """Return the totals of all years that count a removed record and have not been withdrawn."""
     return PublishedTotal.objects.filter(counts_removed_record(), is_withdrawn=False)
 
 

@@ -40,7 +40,6 @@ class EmployeesField(forms.Field):
         return value
 
     def to_python(self, value: object) -> int | None:
-        """Return the typed number, or None for an empty field."""
         if value is None or not str(value).strip():
             return None
         number = parse_amount(str(value))
@@ -140,7 +139,6 @@ class FiguresForm(Prompts, forms.Form):
         self.entered[self.add_prefix("questioned")] = " ".join(doubt.key for doubt in doubts)
 
     def _check_exports_above_turnover(self) -> list[FigureDoubt]:
-        """Return a doubt if an edit leaves the exports higher than the turnover."""
         turnover = self.cleaned_data.get("turnover")
         exports = self.cleaned_data.get("exports")
         is_new = "turnover" in self.changes or "exports" in self.changes
@@ -162,7 +160,6 @@ class FiguresForm(Prompts, forms.Form):
         return doubts
 
     def _describe_edit_conflict(self, name: str) -> str:
-        """Return the error that says what somebody else has saved in the field."""
         stored = self.stored[name]
         if stored is None:
             return _("Somebody has just cleared this figure. Save again to enter yours.")
@@ -188,7 +185,6 @@ class FiguresForm(Prompts, forms.Form):
             self.figures.delete()
 
     def _apply_changes(self) -> None:
-        """Put the changes and the time of the answer into the unsaved record."""
         for name, value in self.changes.items():
             setattr(self.figures, name, value)
         self.figures.answered_at = timezone.now()

@@ -72,7 +72,6 @@ def describe_stated_employees(year: int) -> Prose | None:
 def _total_and_answer_count_rows(
     total: PublishedTotal, earlier: PublishedTotal | None, *, has_two_years: bool
 ) -> list[ReportRow]:
-    """Return the row of a total, and the row below it that says how many members answered."""
     values: list[Value] = [total.value]
     answers: list[Value] = [total.answers]
     if earlier:

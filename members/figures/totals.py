@@ -23,7 +23,6 @@ class Total:
 
     @property
     def value(self) -> int | Decimal:
-        """Return the exact sum."""
         return sum(self.values.values())
 
     @property
@@ -33,12 +32,10 @@ class Total:
 
     @property
     def label(self) -> str:
-        """Return the figure's name in the current language."""
         return figure_label(self.name)
 
 
 def figure_label(name: str) -> str:
-    """Return the label of the figure with this field name."""
     return str(capfirst(get_forward_field(YearlyFigures, name).verbose_name))
 
 

@@ -27,7 +27,6 @@ HINTS = {
 
 
 def answer_url(member: Member, year: int) -> str:
-    """Return the URL path of the member's form for this year."""
     return f"{reverse('organisation-figures', args=[member.slug])}?year={year}"
 
 
@@ -70,7 +69,6 @@ def organisation_figures(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 def _add_hints(form: FiguresForm, previous: YearlyFigures | None) -> None:
-    """Say below each field what it means, and what its figure was in the year before."""
     for name, hint in HINTS.items():
         text = str(hint)
         if previous and name in previous.known:

@@ -78,7 +78,6 @@ def offered_years() -> list[int]:
 
 
 def chosen_year_or_404(request: HttpRequest) -> int:
-    """Return the year in the query parameter `year`, or else the usual one. Raise Http404 for one not on offer."""
     text = request.GET.get("year")
     if not text:
         return default_year()
@@ -88,7 +87,6 @@ def chosen_year_or_404(request: HttpRequest) -> int:
 
 
 def table_url(year: int, page: str = "") -> str:
-    """Return the URL of the desk's table of the year's figures, or of one of its pages."""
     query = {"year": str(year)}
     if page:
         query["p"] = page

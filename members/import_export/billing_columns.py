@@ -13,7 +13,6 @@ BILLING_FIELDS = {BILLING_EMAIL: "email", FEE_CLASS: "fee_class"}
 
 
 def field_of_column(column: str) -> models.Field:
-    """Return the model field in which a column of a member list is stored."""
     if column in BILLING_FIELDS:
         return get_forward_field(Billing, BILLING_FIELDS[column])
     return get_forward_field(Member, column)
@@ -28,7 +27,6 @@ def may_transfer_billing_columns(user: Account) -> bool:
 
 
 def load_billing_emails() -> dict[int, str]:
-    """Return the billing emails by the primary keys of the members that have one."""
     return dict(Billing.objects.exclude(email="").values_list("member", "email"))
 
 

@@ -161,7 +161,6 @@ def _fields_by_known_title() -> dict[str, str]:
 
 
 def _normalised_field_label(column: str) -> str:
-    """Return the normalised verbose name of a member field in the active language."""
     return normalise_title(str(field_of_column(column).verbose_name))
 
 

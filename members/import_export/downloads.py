@@ -44,7 +44,6 @@ MAX_COLUMN_WIDTH = 60
 
 
 def radio_field(label: "StrOrPromise", *choices: tuple[str, "StrOrPromise"]) -> forms.ChoiceField:
-    """Return a field of radio buttons with the first choice preselected."""
     return forms.ChoiceField(label=label, choices=choices, widget=forms.RadioSelect, initial=choices[0][0])
 
 
@@ -177,7 +176,6 @@ def _representative_rows(members: QuerySet[Member], *, translated: bool) -> Iter
 
 
 def column_title(field: Any) -> str:
-    """Return the column title for a model field, which is its capitalised verbose name."""
     return str(capfirst(field.verbose_name))
 
 

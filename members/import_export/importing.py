@@ -134,12 +134,10 @@ class Importer:
 
     @property
     def added_members(self) -> list[Member]:
-        """Return the new members that the import creates."""
         return [effect.member for effect in self.effects if effect.is_new]
 
     @property
     def updated_members(self) -> list[Member]:
-        """Return the existing members that the import changes."""
         return [effect.member for effect in self.effects if not effect.is_new]
 
     @property
@@ -192,7 +190,6 @@ class Importer:
         return self.index.has_name(name) or name.casefold() in self.index.by_bare_name or code in self.index.by_code
 
     def parse_row(self, line: Line, cells: dict[str, str]) -> ParsedRow:
-        """Convert a row's cells to field values."""
         row = ParsedRow(line, cells, values={}, errors={})
         for column, cell in cells.items():
             try:
@@ -405,11 +402,9 @@ class Importer:
         return consequences
 
     def _create_members(self) -> None:
-        """Save the new members with their areas."""
         bulk_create_members([NewMember(effect.member, effect.new_areas) for effect in self.effects if effect.is_new])
 
     def _replace_areas(self) -> None:
-        """Rewrite the many-to-many rows of the existing members whose areas of activity change."""
         through = Member.areas.through
         effects = [effect for effect in self.effects if "areas" in effect.changes and not effect.is_new]
         through.objects.filter(member__in=[effect.member.pk for effect in effects]).delete()
@@ -417,7 +412,6 @@ class Importer:
         through.objects.bulk_create(links, batch_size=BATCH_SIZE)
 
     def _update_members(self) -> None:
-        """Save the changed fields of the existing members."""
         columns: set[str] = set()
         now = timezone.now()
         for effect in self.effects:
@@ -434,7 +428,6 @@ class Importer:
 
 
 def set_fields(member: Member, values: dict[str, Any]) -> None:
-    """Assign the values to the member's fields without saving."""
     for column, value in values.items():
         setattr(member, column, value)
 

@@ -13,7 +13,6 @@ class MemberIndex:
     """The members by company code and by name. They may be unsaved, so they are told apart by `id(member)`."""
 
     def __init__(self, members: Iterable[Member]) -> None:
-        """Index the stored members."""
         self.by_code: dict[str, Member] = {}
         self.by_name: dict[str, list[Member]] = defaultdict(list)
         self.by_bare_name: dict[str, list[Member]] = defaultdict(list)
@@ -103,7 +102,6 @@ def _code_ends(code: str) -> list[str]:
 
 
 def all_names(member: Member) -> list[str]:
-    """Return the member's name, legal name and former names."""
     return [member.name, member.legal_name, *member.former_names.splitlines()]
 
 

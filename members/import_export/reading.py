@@ -212,7 +212,6 @@ def choose_tables(tables: list[SheetTable]) -> list[SheetTable]:
 
 
 def last_year_in(text: str) -> int:
-    """Return the last year that the text mentions, or 0 if it mentions none."""
     years = YEAR.findall(text)
     if not years:
         return 0
@@ -329,7 +328,6 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
     candidates += [(index, list(pair)) for index, pair in enumerate(pairwise(top_rows))]
 
     def known_title_count(candidate: tuple[int, list[list[str]]]) -> int:
-        """Return how many known column titles a candidate header has."""
         _index, header = candidate
         return count_known_titles(join_header_rows(*header))
 
@@ -390,7 +388,6 @@ def join_header_rows(upper: list[str], lower: Iterable[str] = ()) -> list[str]:
 
 
 def count_known_titles(cells: list[str]) -> int:
-    """Return how many different known column titles are among the cells."""
     return len({column_for_title(cell) for cell in cells} - {None})
 
 
@@ -418,7 +415,6 @@ def _read_workbook_in_sandbox(content: bytes) -> dict[str, list[Row] | None]:
 
 
 def clean_rows(rows: Iterable[Row]) -> list[Row]:
-    """Normalise the text of every cell, and return the (line, cells) rows that are not empty afterwards."""
     cleaned = []
     for line, raw_cells in rows:
         cells = [clean_cell(cell) for cell in raw_cells]

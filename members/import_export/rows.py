@@ -179,7 +179,6 @@ def split_member_rows(
 
 
 def find_suspended_lines(titles: Sequence[str], rows: list[tuple[Line, list[str]]]) -> set[Line]:
-    """Return the lines of the rows whose status says that the membership is suspended."""
     indexes = _status_indexes(titles)
     return {line for line, cells in rows if any(SUSPENDED.search(cells[index]) for index in indexes)}
 
@@ -256,7 +255,6 @@ def status_says_left(text: str) -> bool:
 
 
 def _count_filled_cells(cells: Texts) -> int:
-    """Return the number of non-empty cells in the row."""
     return sum(1 for cell in cells.values() if cell)
 
 
@@ -536,5 +534,4 @@ def _extract_single_match(pattern: str, cell: str) -> str:
 
 
 def several_values_error(cell: str) -> ValidationError:
-    """Return the error for a cell that contains several values where only one is allowed."""
     return ValidationError(_("Several values in one cell: “%(cell)s”. Keep one.") % {"cell": cell})

@@ -24,7 +24,6 @@ class MailingRecipients:
 
     @property
     def reached_count(self) -> int:
-        """Return the number of members that the email reaches."""
         return self.member_count - sum(map(len, self.left_out.values()))
 
 

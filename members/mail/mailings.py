@@ -33,7 +33,6 @@ class MailingRefused(Exception):
 
 
 def departed_members(mailing: Mailing) -> QuerySet[Member]:
-    """Return the mailing's members that have left or been suspended since it was created."""
     kinds = (MembershipStep.Kind.END, MembershipStep.Kind.SUSPEND)
     steps = MembershipStep.objects.filter(kind__in=kinds, made_at__gte=mailing.created_at)
     return mailing.members.exclude(status=Member.Status.ACTIVE).filter(pk__in=steps.values("member"))
@@ -76,14 +75,12 @@ class ChosenMembers(Addressees):
 
     @property
     def label(self) -> str:
-        """The words that tell a mandatory notice from other emails to members."""
         if self.mailing.duty:
             return _("Mandatory notice")
         return _("To members")
 
     @property
     def back_link(self) -> Link:
-        """The link to the list of emails."""
         return Link(_("Emails"), reverse("admin:members_mailing_changelist"))
 
     def readers(self) -> Readers:
@@ -100,7 +97,6 @@ class ChosenMembers(Addressees):
         return Readers(apply_language_fallback(mailing, reach.recipients), reach)
 
     def _describe_missing_language(self, person: Recipient) -> str:
-        """Return why the person is skipped if the mailing is not for readers of their language, or else ""."""
         if person.language not in self.mailing.languages and self.mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
         return ""
@@ -113,7 +109,6 @@ class ChosenMembers(Addressees):
         return "members/emails/mailing"
 
     def words(self, language: str, wording: Words) -> Words:
-        """Return the mailing's subject, and its text inserted into the wording."""
         text = wording.text.replace(TEXT, getattr(self.mailing, f"text_{language}"))
         return Words(getattr(self.mailing, f"subject_{language}"), text)
 
@@ -129,7 +124,6 @@ def roles_for_mailing(mailing: Mailing, member_pks: Iterable[int]) -> set[str]:
 
 
 def apply_language_fallback(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
-    """Return the recipients, switching anybody whose language the mailing lacks to the mailing's first language."""
     recipients = []
     for person in people:
         if person.language not in mailing.languages:
@@ -170,7 +164,6 @@ def preview_checksum(mailing: Mailing, letters: list[Letter]) -> str:
 
 
 def describe_send_obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
-    """Return the reason why the mailing cannot be sent, or an empty string if it can."""
     if mailing.sent_at:
         moment = timezone.localtime(mailing.sent_at)
         return _("This email was sent already, on %(day)s.") % {"day": short_date(moment)}
@@ -215,7 +208,6 @@ def send_mailing_unchecked(
 
 
 def _members_without_recipients(mailing: Mailing, recipients: list[Recipient]) -> list[Member]:
-    """Return those of the mailing's members that have nobody among the recipients."""
     addresses = {person.email.lower() for person in recipients}
     return [
         member
@@ -235,12 +227,10 @@ def send_test(mailing: Mailing, to: User) -> None:
 
 
 def create_draft_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:
-    """Create a draft mailing to these members. `fields` are its other model fields."""
     mailing = Mailing.objects.create(author=author, **fields)
     mailing.members.set(members)
     return mailing
 
 
 def files_of_drafts() -> QuerySet[MailFile]:
-    """Return the files that are attached to drafts."""
     return MailFile.objects.filter(mailings__in=Mailing.objects.filter(sent_at=None))

@@ -55,7 +55,6 @@ class Certificate(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the certificate's number, such as "2026-03"."""
         return self.number
 
     @property

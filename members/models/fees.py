@@ -39,15 +39,12 @@ def overdue_filter() -> Q:
 
 class FeeQuerySet(models.QuerySet["Fee"]):
     def unpaid(self) -> Self:
-        """Return the fees of which something is left to pay."""
         return self.filter(paid__lt=F("amount"))
 
     def unsent(self) -> Self:
-        """Return the unpaid fees for which no notice has been sent."""
         return self.unpaid().filter(NOT_SENT)
 
     def overdue(self) -> Self:
-        """Return the unpaid fees whose last day to pay has passed."""
         return self.unpaid().filter(overdue_filter())
 
     def not_deferred(self) -> Self:
@@ -59,7 +56,6 @@ class _OfRealMembers(models.Manager["Fee"]):
     """A manager that excludes the fees of records that were entered by mistake, as `Member.objects` does."""
 
     def get_queryset(self) -> models.QuerySet["Fee"]:
-        """Return all fees except those of such records."""
         return super().get_queryset().exclude(member__status=Member.Status.MISTAKE)
 
 
@@ -124,7 +120,6 @@ class Fee(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the member's name and what the fee is for."""
         return f"{self.member} – {self.title}"
 
     @property
@@ -138,7 +133,6 @@ class Fee(models.Model):
 
     @property
     def left(self) -> Decimal:
-        """Return what is left to pay."""
         return self.amount - self.paid
 
     @property
@@ -205,7 +199,6 @@ class PaymentNotice(models.Model):
         triggers = [pgtrigger.Protect(name="never_changed", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
-        """Return the notice's number."""
         return self.number
 
     @property

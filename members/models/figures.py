@@ -53,7 +53,6 @@ class YearlyFigures(models.Model):
         constraints = [UniqueConstraint(fields=["member", "year"], name="figures_once_a_year")]
 
     def __str__(self) -> str:
-        """Return the member's name and the year."""
         return f"{self.member}, {self.year}"
 
     @property
@@ -91,7 +90,6 @@ class PublishedTotal(models.Model):
         constraints = [UniqueConstraint(fields=["year", "name"], name="total_once_a_year")]
 
     def __str__(self) -> str:
-        """Return the figure's field name and the year."""
         return f"{self.name}, {self.year}"
 
     @property

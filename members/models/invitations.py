@@ -140,7 +140,6 @@ class Invitation(Access):
         ]
 
     def __str__(self) -> str:
-        """Return the invited email address."""
         return self.email
 
     @property
@@ -160,7 +159,6 @@ class Invitation(Access):
 
     @property
     def is_waiting(self) -> bool:
-        """Return whether the invitation is neither accepted, revoked nor expired."""
         return self.accepted_at is None and self.revoked_at is None and timezone.now() < self.expires_at
 
 
@@ -187,7 +185,6 @@ class AccessRequest(Access):
         ]
 
     def __str__(self) -> str:
-        """Return the organisation's name as the requester entered it."""
         return self.asked_for
 
     def get_absolute_url(self) -> str:
@@ -298,7 +295,6 @@ class ForMember(Access):
 
     @property
     def abilities(self) -> str:
-        """Return a sentence that explains to the invited person what the role allows."""
         abilities = {
             MemberRole.EDITOR.value: _("You will keep the organisation’s page up to date."),
             MemberRole.OWNER.value: _(
@@ -350,7 +346,6 @@ class MemberInvitation(ForMember, Invitation):
 
     @property
     def heading(self) -> str:
-        """Return the heading of the invitation's page."""
         return _("Invitation to act for “%(organisation)s”") % {"organisation": self.organisation}
 
     @property
@@ -425,7 +420,6 @@ class MemberAccessRequest(ForMember, AccessRequest):
         verbose_name_plural = gettext_lazy("requests for access")
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
-        """Return the roles that an answer can give, editor and main representative, as (value, label) pairs."""
         return [(role.value, role.label) for role in (MemberRole.EDITOR, MemberRole.OWNER)]
 
     def get_absolute_url(self) -> str:

@@ -60,5 +60,4 @@ class LogIn(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the date of the log-in or refused attempt."""
         return short_date(self.at)

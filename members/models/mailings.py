@@ -75,7 +75,6 @@ class Mailing(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the Lithuanian subject, or else the English one, or else "Without a subject"."""
         return self.subject_lt or self.subject_en or str(_("Without a subject"))
 
     def get_absolute_url(self) -> str:

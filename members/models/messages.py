@@ -22,5 +22,4 @@ class ReceivedMessage(models.Model):
         verbose_name_plural = _("messages through the portal")
 
     def __str__(self) -> str:
-        """Return the member's name and the date of the message."""
         return f"{self.member}, {short_date(self.day)}"

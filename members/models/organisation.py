@@ -68,7 +68,6 @@ class Area(models.Model):
         ordering = ["position", "slug"]
 
     def __str__(self) -> str:
-        """Return the area's name in the active language."""
         return self.name
 
     def validate_unique(self, exclude: Collection[str] | None = None) -> None:
@@ -183,5 +182,4 @@ class Organisation(MayBeExample, models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the organisation's name."""
         return self.name

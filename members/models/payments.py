@@ -38,7 +38,6 @@ class BankEntry(models.Model):
         verbose_name_plural = _("entries of bank statements")
 
     def __str__(self) -> str:
-        """Return the day and the amount."""
         return f"{short_date(self.day)}, {euros(self.amount)}"
 
 
@@ -95,7 +94,6 @@ class Payment(models.Model):
         triggers = [pgtrigger.Protect(name="never_changed", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
-        """Return the day and the amount."""
         return f"{short_date(self.day)}, {euros(self.amount)}"
 
     @property

@@ -32,7 +32,6 @@ class UserManager(BaseUserManager["User"]):
     """Creates and finds users, who are identified by their email address in lower case."""
 
     def create_user(self, email: str, password: str | None = None, **fields: Any) -> "User":
-        """Create and return a user with the email address in lower case, and no usable password unless given one."""
         user = self.model(email=email.lower(), **fields)
         user.set_password(password)
         user.save(using=self._db)
@@ -137,7 +136,6 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     @property
     def is_erased(self) -> bool:
-        """Return whether the user's personal data have been erased."""
         return erased.is_erased_address(self.email)
 
     @property
@@ -171,7 +169,6 @@ class User(AbstractBaseUser, PermissionsMixin):
         return None
 
     def get_full_name(self) -> str:
-        """Return the first and last name, or an empty string if the user has neither."""
         return f"{self.first_name} {self.last_name}".strip()
 
     def ask_again_about_contacts(self) -> None:
@@ -224,7 +221,6 @@ class AccountChange(models.Model):
         constraints = [CheckConstraint(condition=Q(stopped_at__gte=F("changed_at")), name="stopped_after_change")]
 
     def __str__(self) -> str:
-        """Return a description of the change, such as "the password was changed"."""
         return self.get_what_display()
 
     @property
@@ -263,5 +259,4 @@ class ErasureRequest(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the date by which the data must be erased."""
         return short_date(self.due_on)

@@ -45,7 +45,6 @@ class MemberPhoto(models.Model):
         ordering = ["position", "pk"]
 
     def __str__(self) -> str:
-        """Return the photograph's description in the active language, or else the name of its file."""
         return self.alt or str(self.file.name)
 
     @property

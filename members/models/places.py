@@ -25,7 +25,6 @@ class Region(models.Model):
         ordering = ["sort_key"]
 
     def __str__(self) -> str:
-        """Return the name of the county or municipality in the active language."""
         return self.name
 
 

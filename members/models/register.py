@@ -102,7 +102,6 @@ class MembershipStep(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the kind of event, such as "Suspended", and its date."""
         return f"{self.title} ({short_date(self.day)})"
 
     @property
@@ -162,7 +161,6 @@ class MemberAddress(models.Model):
         verbose_name_plural = _("addresses in the directory")
 
     def __str__(self) -> str:
-        """Return the slug."""
         return self.slug
 
     def get_absolute_url(self) -> str:

@@ -20,7 +20,6 @@ from members.models.people import User
 
 class RequestQuerySet(models.QuerySet):
     def waiting(self) -> Self:
-        """Return the requests that have not been decided or withdrawn."""
         return self.filter(outcome="waiting")
 
 
@@ -56,18 +55,15 @@ class MemberRequest(models.Model):
 
     @classmethod
     def waiting_of(cls, member: Member) -> Self | None:
-        """Return the member's request of this model that is not yet decided or withdrawn, or None."""
         waiting = cls.objects.waiting().filter(member=member.pk).select_related("member", "asked_by")
         return cast("Self | None", waiting.first())
 
     def decide(self, outcome: str, by: User | None) -> None:
-        """Set the outcome, the deciding user and the time of the decision, without saving."""
         self.outcome = outcome
         self.decided_by = by
         self.decided_at = timezone.now()
 
     def withdraw(self, by: User | None) -> None:
-        """Mark the request as withdrawn and save it."""
         self.decide(self.Outcome.TAKEN_BACK, by)
         self.save()
 
@@ -94,7 +90,6 @@ class RecordChange(MemberRequest):
         verbose_name_plural = _("changes that its representatives have asked for")
 
     def __str__(self) -> str:
-        """Return the labels of the fields that this request would change, separated by commas."""
         return ", ".join(str(capfirst(get_forward_field(Member, name).verbose_name)) for name in self.asked)
 
     def decide(self, outcome: str, by: User | None) -> None:
@@ -152,7 +147,6 @@ class Departure(MemberRequest):
         ]
 
     def __str__(self) -> str:
-        """Return the announced leaving date and the reason."""
         return f"{short_date(self.day)}: {self.reason}"
 
     @classmethod
@@ -220,5 +214,4 @@ class YearlyConfirmation(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the member's name and the year in which it was asked to confirm its data."""
         return f"{self.member}: {self.asked_at:%Y}"

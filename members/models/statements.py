@@ -22,7 +22,6 @@ class StatementPeriod(models.Model):
         constraints = [CheckConstraint(condition=Q(start__lt=F("end")), name="statement_period_in_order")]
 
     def __str__(self) -> str:
-        """Return the start and the end."""
         return f"{short_date(self.start)} – {short_date(self.end)}"
 
 
@@ -52,7 +51,6 @@ class UnansweredEntry(models.Model):
         ordering = ["day", "key", "pk"]
 
     def __str__(self) -> str:
-        """Return the day and the amount."""
         return f"{short_date(self.day)}, {euros(self.amount)}"
 
 
@@ -69,5 +67,4 @@ class DismissedEntry(models.Model):
     is_answered = models.BooleanField(default=True)
 
     def __str__(self) -> str:
-        """Return the key."""
         return self.key

@@ -67,7 +67,6 @@ class TagGroup(models.Model):
         ordering = ["position", "slug"]
 
     def __str__(self) -> str:
-        """Return the group's name in the active language."""
         return self.name
 
 
@@ -117,7 +116,6 @@ class Tag(models.Model):
         indexes = [GinIndex(Func("related_stems", function="first_stems"), name="tag_first_stems", fastupdate=False)]
 
     def __str__(self) -> str:
-        """Return the tag's name in the active language."""
         return self.name
 
     @classmethod
@@ -297,7 +295,6 @@ class TagName(models.Model):
         indexes = [models.Index(F("stems__0"), name="tag_name_first_stem")]
 
     def __str__(self) -> str:
-        """Return the normalised name."""
         return self.key
 
 
@@ -335,7 +332,6 @@ class TagCoverage(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the words that find the tag."""
         return self.all_words
 
 
@@ -348,5 +344,4 @@ class SearchWord(models.Model):
         indexes = [GinIndex(fields=["word"], opclasses=["gin_trgm_ops"], name="search_word_near")]
 
     def __str__(self) -> str:
-        """Return the normalised word."""
         return self.word

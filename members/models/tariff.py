@@ -52,7 +52,6 @@ class FeeSettings(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the word by which the desk calls the subject of these settings."""
         return gettext("Fees")
 
     @classmethod
@@ -104,7 +103,6 @@ class FeeClass(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the name of the class, or "All members" for a class without one."""
         return str(self.name) or gettext("All members")
 
 
@@ -134,5 +132,4 @@ class Billing(models.Model):
         verbose_name_plural = _("billing details")
 
     def __str__(self) -> str:
-        """Return the member's name."""
         return str(self.member)

@@ -14,7 +14,6 @@ class EnglishNameField(forms.CharField):
     """The English name of one tag. Leaving it empty changes nothing."""
 
     def __init__(self, tag: Tag) -> None:
-        """Create the field for this tag, with its present English name."""
         self.tag = tag
         super().__init__(
             label=_("“%(name)s” in English") % {"name": tag.name_lt},
@@ -32,12 +31,10 @@ class EnglishNameField(forms.CharField):
 
 
 def form_field_name_for_tag(tag: Tag) -> str:
-    """Return the name of the form field for the tag's English name."""
     return f"english_{tag.pk}"
 
 
 def warn_of_outdated_english(request: HttpRequest, form: forms.ModelForm) -> None:
-    """Remind the user of the English summary, if the member's saved form has changed only the Lithuanian one."""
     english = form.instance.summary_en
     if english and "summary_lt" in form.changed_data and "summary_en" not in form.changed_data:
         message = _("You changed only the Lithuanian summary. Check that the English one is still correct: %(english)s")

@@ -38,7 +38,6 @@ class LogoField(forms.FileField):
     widget = LogoInput
 
     def widget_attrs(self, widget: forms.Widget) -> dict:
-        """Make the browser's file picker offer only SVG, PNG, JPEG and WebP images."""
         return {**super().widget_attrs(widget), "accept": ",".join(LOGO_KINDS)}
 
     def to_python(self, data: Any) -> ContentFile | None:
@@ -67,7 +66,6 @@ def resize_uploaded_logo(request: HttpRequest) -> None:
 
 
 def _resized_logo_or_error(upload: File) -> ContentFile | forms.ValidationError:
-    """Return the resized PNG of an upload, or the ValidationError that says why it was rejected."""
     try:
         return resize_to_png(upload)
     except forms.ValidationError as refusal:

@@ -41,7 +41,6 @@ class MemberInvitationForm(InvitationForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Build the invitation form, and offer the voter role only if the member is a founder."""
         super().__init__(*args, **kwargs)
         choices = MemberRole.choices
         if not self.instance.organisation.is_founder:
@@ -90,14 +89,12 @@ class RolesForm(OptimisticLockForm):
         set_role_choices(self, choices)
 
     def clean(self) -> dict[str, Any]:
-        """Reject a choice that would leave the person without any role."""
         cleaned = super().clean()
         if cleaned.get("role") == self.NONE and not cleaned.get("votes"):
             raise ValidationError(_("Choose at least one role. If the person should have none, remove them."))
         return cleaned
 
     def selected_roles(self) -> set[str]:
-        """Return the set of roles that the valid form selects."""
         roles = set()
         if self.cleaned_data["role"] != self.NONE:
             roles.add(self.cleaned_data["role"])
@@ -214,7 +211,6 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
 
 
 def revoke_or_resend_invitation_view(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
-    """Revoke or resend one of the member's invitations, then return to its People page."""
     invitations = MemberInvitation.objects.filter(organisation=_get_own_member_or_403(request, slug))
     revoke_or_resend_invitation(request, get_object_or_404(invitations, pk=pk))
     return redirect("organisation-people", slug)

@@ -135,7 +135,6 @@ class GalleryForm(Prompts, forms.Form):
         return PhotoForm(instance=photo, prefix=prefix)
 
     def _remaining_photos(self) -> list[MemberPhoto]:
-        """Return the stored photographs that are not marked for removal."""
         return [row.instance for row in self.rows if not row["remove"].data]
 
     def clean_new_photos(self) -> list[MemberPhoto]:
@@ -160,7 +159,6 @@ class GalleryForm(Prompts, forms.Form):
         return new_photos
 
     def clean(self) -> None:
-        """Refuse the form with the errors of its rows, each with the number of its photograph."""
         for number, row in enumerate(self.rows, start=1):
             for errors in row.errors.values():
                 for error in errors:

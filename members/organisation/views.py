@@ -248,7 +248,6 @@ class DepartureForm(Prompts, forms.ModelForm):
         widgets = {"day": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"})}
 
     def clean_day(self) -> date:
-        """Reject a leaving date that is in the past or more than a year ahead."""
         day = self.cleaned_data["day"]
         today = timezone.localdate()
         if not today <= day <= today + Departure.AHEAD:
@@ -284,7 +283,6 @@ def announce_departure_view(request: HttpRequest, member: Member) -> HttpRespons
 @require_POST
 @member_editor_required
 def withdraw_departure_view(request: HttpRequest, member: Member) -> HttpResponse:
-    """Let a main representative withdraw the announcement that the member is leaving, and email those concerned."""
     person = logged_in_user_or_403(request)
     waiting = Departure.waiting_of(member)
     if not lock_and_check_is_owner(person, member):

@@ -58,7 +58,6 @@ class Invitations(AddressedTable[MemberInvitation]):
     gives_access = True
 
     def rows_at(self, address: str) -> QuerySet[MemberInvitation]:
-        """Return only the unanswered invitations."""
         return super().rows_at(address).filter(accepted_at=None, revoked_at=None)
 
     def own_rows(self, user: User, address: str) -> list[MemberInvitation]:
@@ -94,7 +93,6 @@ class QueuedEmails(AddressedTable[OutgoingMail]):
     address_field = "to"
 
     def rows_at(self, address: str) -> QuerySet[OutgoingMail]:
-        """Return only the queued emails."""
         return super().rows_at(address).filter(status=OutgoingMail.Status.QUEUED)
 
     def own_rows(self, user: User, address: str) -> list[OutgoingMail]:

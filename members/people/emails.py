@@ -75,13 +75,11 @@ def roles_at(organisation: Organisation, role: str) -> list[str]:
 
 
 def email_member_edited(member: Member, by: User, edits: list[Change]) -> None:
-    """Email the staff who manage members the old and new values of an edited member. The editor `by` is left out."""
     staff = staff_with_access(DeskArea.MEMBERS).exclude(pk=by.pk)
     _email_users("member_edited", staff, member, roles=["desk:members"], by=by, edits=edits)
 
 
 def email_record_change_requested(change: RecordChange) -> None:
-    """Email the staff who work on members that a representative has requested a change to a member's record."""
     _email_users(
         "record_change_asked",
         staff_with_access(DeskArea.MEMBERS),
@@ -162,7 +160,6 @@ def email_membership_changed(step: MembershipStep, put: Callable[..., None] = qu
 
 
 def _listed_recipients(member: Member) -> list[Recipient]:
-    """Return the member's listed address, if it has one, as a recipient."""
     address = listed_access_address(member)
     if not address:
         return []
@@ -456,5 +453,4 @@ def _split_editors_and_voters(member: Member) -> tuple[QuerySet[User], QuerySet[
 
 
 def users_as_recipients(people: Iterable[User]) -> list[Recipient]:
-    """Return an email `Recipient` (email address, language and name) for each user."""
     return [Recipient(user.email, user.language, str(user)) for user in people]

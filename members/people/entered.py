@@ -33,7 +33,6 @@ class EnteredPerson:
     account: User | None = None
 
     def __str__(self) -> str:
-        """Return the name with the email address, or whichever of them is known."""
         if self.name and self.email:
             return f"{self.name} ({self.email})"
         return self.name or self.email or self.phone

@@ -45,7 +45,6 @@ class DetailsForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Build the form for the user's details, with the first and last name required."""
         super().__init__(*args, **kwargs)
         self.fields["first_name"].required = True
         self.fields["last_name"].required = True
@@ -62,7 +61,6 @@ class NameForm(Prompts, forms.ModelForm):
         widgets = DetailsForm.Meta.widgets
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Require the first and last name, but leave out the field for a detail that the account already has."""
         super().__init__(*args, **kwargs)
         for name in self.Meta.fields:
             self.fields[name].required = name in NameForm.Meta.fields

@@ -29,7 +29,6 @@ TOO_MANY_EMAILS = gettext_lazy("This address has been sent too many emails. Plea
 
 
 def set_role_choices(form: forms.BaseForm, roles: "Iterable[tuple[str, StrOrPromise]]") -> None:
-    """Set the choices of the form's `role` field and make the field required."""
     field = cast(forms.ChoiceField, form.fields["role"])
     field.choices = list(roles)
     field.required = True
@@ -159,7 +158,6 @@ class RoleAnswerForm(Prompts, forms.Form):
     role = forms.ChoiceField(label=gettext_lazy("Your answer"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, asked: AccessRequest, **kwargs: Any) -> None:
-        """Build the form that answers the access request `asked`: a choice for each possible role, and "Decline"."""
         super().__init__(*args, **kwargs)
         choices = [(role, _("Give access: %(role)s") % {"role": label}) for role, label in asked.roles()]
         set_role_choices(self, [*choices, (self.DECLINE, _("Decline"))])

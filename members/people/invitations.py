@@ -285,7 +285,6 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
 
 
 def find_active_user_by_email(address: str) -> User | None:
-    """Return the active user who has this email address, or None."""
     return users_with_address(address).filter(is_active=True).first()
 
 

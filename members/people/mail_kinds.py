@@ -37,7 +37,6 @@ EXAMPLE_DEADLINE = _("17 May 2027, 10:30")
 
 
 def define_email_kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
-    """Return an `EmailKind`, which defines a type of email by its template, title and allowed placeholders."""
     return EmailKind(template, title, placeholders, **fields)
 
 
@@ -48,7 +47,6 @@ def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> P
     """
 
     def describe_edits(context: Context) -> str:
-        """Return the text that lists each edited field with its shortened old and new value."""
         blocks = []
         for edit in context["edits"]:
             if edit.is_picture:
@@ -71,7 +69,6 @@ def name_and_email(person: User) -> str:
 
 
 def _describe_who_changed(context: Context) -> str:
-    """Return a sentence that names the user who made the change, or says that it was made on the server."""
     if not context["by"]:
         return str(_("Changed on the server, not in the portal."))
     if context.get("was_invited"):
@@ -97,14 +94,12 @@ def _describe_voter_changes(context: Context) -> str:
 
 
 def _describe_wait(_context: Context) -> str:
-    """Return the sentence about a new voter's waiting period."""
     if is_trial_without_email():
         return str(NO_WAIT_IN_TRIAL)
     return str(VOTERS_WAIT)
 
 
 def _describe_wait_if_appointed(context: Context) -> str:
-    """Return the sentence about a new voter's waiting period, or an empty string if nobody was appointed."""
     if any(change.pgh_label == "appointed" for change in context["changes"]):
         return _describe_wait(context)
     return ""
@@ -144,7 +139,6 @@ def _voter_changes_placeholder(describe: Callable[[Context], str]) -> Placeholde
 
 
 def _describe_role_changes(context: Context) -> str:
-    """Return email text that lists each affected person with their new roles, and says who made the change."""
     lines = []
     for person, roles in context["changes"]:
         description = ", ".join(map(str, roles)) or _("no longer has access")

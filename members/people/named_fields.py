@@ -32,7 +32,6 @@ def describe_email_staying_public(member: Member) -> str:
 
 
 def describe_cleared_fields(member: Member, person: User) -> list[str]:
-    """Return sentences that say which fields the person's removal clears."""
     cleared = _fields_belonging_to_person(member, person)
     sentences = []
     if "contact_email" in cleared:

@@ -181,7 +181,6 @@ def was_removed(address: str, member: Member) -> bool:
 
 
 def _roles_of_active_users() -> QuerySet[Representative]:
-    """Return the `Representative` rows of users whose accounts are active."""
     return Representative.objects.filter(user__is_active=True)
 
 

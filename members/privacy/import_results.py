@@ -23,7 +23,6 @@ def results_naming_user_q(user: User) -> Q:
 
 
 def erase_user(user: User) -> None:
-    """Erase the user from the results of imports, under each of their addresses."""
     for address in current_and_past_addresses(user):
         erase_address(address)
 

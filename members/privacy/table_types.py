@@ -40,7 +40,6 @@ class DownloadTable:
     worked_out: Mapping[str, Any] = field(default_factory=dict)
 
     def rows(self, whose: User | Member) -> QuerySet:
-        """Return the table's rows that belong to this user or member, ordered by primary key."""
         if callable(self.of):
             condition = self.of(whose)
         else:
@@ -89,7 +88,6 @@ def make_user_email_filter(name: str) -> Callable[[User], Q]:
     """Return a function that builds a filter for rows whose field `name` is one of a user's email addresses."""
 
     def condition_for(user: User) -> Q:
-        """Return the filter for this user's email addresses, ignoring case."""
         condition = Q()
         for address in sorted(user_email_addresses(user)):
             condition |= Q(**{f"{name}__iexact": address})
@@ -104,7 +102,6 @@ def records_about_user_q(user: User) -> Q:
 
 
 def invitations_to_user_q(user: User) -> Q:
-    """Return a filter for the invitations that were sent to the user or accepted by them."""
     return make_user_email_filter("email")(user) | Q(accepted_by=user)
 
 

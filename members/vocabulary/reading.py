@@ -75,7 +75,6 @@ class _GroupsTable(_NamesTable):
     fields = required = ("name_lt", "name_en", "icon")
 
     def value_faults(self, key: str, entry: File, file: File) -> Iterator[Fault]:
-        """Also yield an error if the group's icon does not exist."""
         yield from super().value_faults(key, entry, file)
         if "icon" not in entry:
             return
@@ -119,12 +118,10 @@ def normalise_term_names(terms: Iterable[TermEntry]) -> dict[str, str]:
 
 
 def _parse_group(entry: File) -> GroupEntry:
-    """Return the group that a valid entry describes."""
     return GroupEntry(clean_line(entry["name_lt"]), clean_line(entry["name_en"]), entry["icon"])
 
 
 def _parse_term(entry: File) -> TermEntry:
-    """Return the term that a valid entry describes."""
     return TermEntry(
         group=entry["group"],
         name_lt=clean_line(entry["name_lt"]),

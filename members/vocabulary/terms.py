@@ -34,7 +34,6 @@ def save_terms(vocabulary: Vocabulary) -> int:
 
 
 def _save_groups(vocabulary: Vocabulary) -> dict[str, TagGroup]:
-    """Create or update the vocabulary's groups, and return them by slug."""
     groups = {}
     for position, (slug, entry) in enumerate(vocabulary.groups.items(), 1):
         values = {"name_lt": entry.name_lt, "name_en": entry.name_en, "icon": entry.icon, "position": position}

@@ -20,23 +20,18 @@ OBSTACLES: list[Callable[[Member], str]] = []
 
 
 class FounderStatusStep(MemberStep):
-    """The base of the steps that give or end the founder status."""
-
     def obstacles(self) -> list[str]:
         """Also ask the hooks. Their reasons pass, so the member's page still offers the step."""
         return super().obstacles() or [reason for hook in OBSTACLES if (reason := hook(self.record))]
 
 
 class MakeFounder(FounderStatusStep):
-    """The step that makes an active member a founder."""
-
     kind = Kind.FOUND
     title = gettext_lazy("Make it a founder")
     done = gettext_lazy("The member is a founder now.")
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
-        """Return why the member cannot become a founder, or an empty string if it can."""
         if member.is_founder:
             return _("Nothing was changed: the member is a founder already.")
         if member.status != Status.ACTIVE:
@@ -45,7 +40,6 @@ class MakeFounder(FounderStatusStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user, before confirming, what making the member a founder will do."""
         return [
             _("The member takes part in every founders’ vote that opens from now on, and counts for its quorum."),
             _(
@@ -60,7 +54,6 @@ class MakeFounder(FounderStatusStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Make the member a founder."""
         member.is_founder = True
         member.save()
 
@@ -74,7 +67,6 @@ class RevokeFounderStatus(FounderStatusStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
-        """Return why the member cannot stop being a founder, or an empty string if it can."""
         if not member.is_founder:
             return _("Nothing was changed: the member is not a founder.")
         if member.is_coordinator:
@@ -83,7 +75,6 @@ class RevokeFounderStatus(FounderStatusStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return sentences that explain to the user that the founder loses its vote, and which people lose access."""
         sentences = [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
             _(
@@ -115,7 +106,6 @@ class RevokeFounderStatus(FounderStatusStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """End the member's founder status and delete its voter roles."""
         member.is_founder = False
         member.save()
         with access.cleaning_up_lost_roles(_roles_except_contact_person(member)):
@@ -136,7 +126,6 @@ class AppointCoordinator(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
-        """Return why the member cannot become the coordinator, or an empty string if it can."""
         if member.is_coordinator:
             return _("Nothing was changed: the member coordinates the cluster already.")
         if not member.is_active_founder:
@@ -145,7 +134,6 @@ class AppointCoordinator(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user, before confirming, what making the member coordinator will do."""
         sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
         for current in Member.objects.filter(is_coordinator=True):
             sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
@@ -162,7 +150,6 @@ class AppointCoordinator(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Make this member the cluster's coordinating organisation, and take that status from the current one."""
         for current in Member.objects.filter(is_coordinator=True):
             current.is_coordinator = False
             current.save()

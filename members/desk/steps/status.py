@@ -43,7 +43,6 @@ class StatusStep(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
-        """Return why the member cannot get the new status, or an empty string if it can."""
         if member.is_coordinator:
             return _("The member coordinates the cluster: appoint another coordinator first.")
         if member.status in cls.sources:
@@ -52,7 +51,6 @@ class StatusStep(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user what suspending, ending or restoring this membership will do."""
         if cls.status == Status.ACTIVE:
             sentences = cls._describe_activation_effects(member)
         else:
@@ -64,7 +62,6 @@ class StatusStep(MemberStep):
 
     @classmethod
     def _describe_activation_effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user what reactivating a suspended or former member will do."""
         sentences = [_("The page is shown again in the directory and the open data.")]
         if not member.representatives.exists():
             sentences.append(_("The member gets access to members-only pages and the announcements again."))
@@ -86,7 +83,6 @@ class StatusStep(MemberStep):
 
     @classmethod
     def _describe_deactivation_effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user what suspending or ending this membership will do."""
         sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
         sentences.append(_("The member loses access to members-only pages and gets no announcements."))
         if member.representatives.exists():
@@ -172,7 +168,6 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
     field_order = ["ending"]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Create the form. Below the day, say how to undo the member's readmission if that was its last step."""
         super().__init__(*args, **kwargs)
         last = MembershipStep.last_effective_status_change(self.record)
         if last and last.kind == Kind.READMIT:
@@ -192,7 +187,6 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Add a warning to the preview if no email can reach the member."""
         preview = super().preview()
         if self.letters:
             return preview
@@ -208,7 +202,6 @@ class Readmission(ChargesReadmissionFees, StatusStep):
     done = gettext_lazy("The organisation is a member again.")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Create the form. Below the day, say which day undoes the ending."""
         super().__init__(*args, **kwargs)
         ending = MembershipStep.last_effective_status_change(self.record)
         if ending and ending.kind == Kind.END:

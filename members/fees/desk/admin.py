@@ -33,7 +33,6 @@ class FeeAdmin(AdminWithOverview[Fee]):
         return [url for url in super().get_urls() if url.name in served]
 
     def overview(self, request: HttpRequest, record: Fee) -> HttpResponse:
-        """Show the fee's overview."""
         return fee_overview(request, self, record)
 
     def lock(self, object_id: str | None) -> None:
@@ -41,5 +40,4 @@ class FeeAdmin(AdminWithOverview[Fee]):
         lock_ledger()
 
     def changelist_view(self, request: HttpRequest, extra_context: object = None) -> HttpResponse:
-        """Redirect to the year's fees."""
         return redirect("admin:fees")

@@ -47,7 +47,6 @@ class ChangeAmount(FeeStep):
     amount = AmountField(label=gettext_lazy("New amount, €"), help_text=gettext_lazy("Enter 0 to waive the fee."))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the amount field with the fee's current amount, or leave it empty if the fee is waived."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.amount or None
 
@@ -85,7 +84,6 @@ class ChangeAmount(FeeStep):
         return Preview(sentences, recipients=recipients)
 
     def take(self, by: User) -> str:
-        """Give the fee the amount that was typed, and tell the member if it has had a notice."""
         return _change_amount_and_notify(self.record, self.cleaned_data["amount"], by)
 
 
@@ -97,7 +95,6 @@ class WaiveFee(FeeStep):
 
     @classmethod
     def obstacle(cls, record: Fee) -> str:
-        """Return why the fee cannot be waived (it is waived or paid already), or "" if it can."""
         if not record.amount:
             return _("The fee has been waived already.")
         if ledger.paid_without_overpayment(record) == record.amount:
@@ -105,7 +102,6 @@ class WaiveFee(FeeStep):
         return ""
 
     def preview(self) -> Preview:
-        """Say how much is waived, and whether the member is told."""
         fee = self.record
         paid = ledger.paid_without_overpayment(fee)
         message = _("The member no longer owes %(left)s.")

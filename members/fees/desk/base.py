@@ -15,12 +15,10 @@ YEARS = range(2000, 2100)
 
 
 def year_url(year: int) -> str:
-    """Return the URL of the page of a year's fees."""
     return f"{reverse('admin:fees')}?year={year}"
 
 
 def row_url(fee: Fee) -> str:
-    """Return the URL of the fee's row in the table of its year."""
     return f"{year_url(fee.year)}&row={fee.pk}#fee-{fee.pk}"
 
 
@@ -33,7 +31,6 @@ class FeeStep(Step[Fee]):
         return f"{fee.amount} {fee.paid} {fee.due_on} {fee.payments.count()}"
 
     def back_url(self) -> str:
-        """Return the URL of the fee's row on the page of its year."""
         return row_url(self.record)
 
     def success_url(self) -> str:
@@ -45,7 +42,6 @@ class YearStep(Step[FeeSettings]):
     """A step on many fees, which starts from the page of a year. `serve` is its view."""
 
     def __init__(self, *args: Any, year: int, **kwargs: Any) -> None:
-        """Create the form for the fees of this year."""
         self.year = year
         super().__init__(*args, **kwargs)
 
@@ -63,5 +59,4 @@ class YearStep(Step[FeeSettings]):
         )
 
     def back_url(self) -> str:
-        """Return the URL of the page of the year's fees."""
         return year_url(self.year)

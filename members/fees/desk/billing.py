@@ -59,7 +59,6 @@ class ChangeBilling(Step[Member]):
         )
 
     def __init__(self, *args: Any, record: Member, back: str, **kwargs: Any) -> None:
-        """Prefill the member's billing email and class. The class field is left out if the cluster has only one."""
         self.billing = billing_details_of(record)
         self.back = back
         super().__init__(*args, record=record, **kwargs)
@@ -79,7 +78,6 @@ class ChangeBilling(Step[Member]):
         return f"{self.billing.fee_class_id}:{self.billing.email}"
 
     def preview(self) -> Preview:
-        """Explain that later notices and reminders go only to the billing email, as do waiting ones."""
         sentence = _(
             "The next notices and reminders go only to the billing email. So do those that have not yet reached the"
             " previous billing email."

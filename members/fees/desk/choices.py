@@ -18,17 +18,13 @@ class UnpaidFeeField(forms.ModelChoiceField):
 
     @cached_property
     def _member_names_by_pk(self) -> dict[int, str]:
-        """Return the members' names by their primary keys."""
         return disambiguate_member_names(Member.objects.unmerged().only("name", "company_code", "number"))
 
     def label_from_instance(self, obj: Fee) -> str:
-        """Return the member, what the fee is for, and what is left of it."""
         return f"{self._member_names_by_pk[obj.member_id]} – {obj.title} – {euros(obj.left)}"
 
 
 class UnpaidFeesField(forms.ModelMultipleChoiceField, UnpaidFeeField):
-    """A choice of several fees, each labelled with what is left to pay."""
-
     widget = forms.CheckboxSelectMultiple
 
 

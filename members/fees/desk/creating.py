@@ -51,7 +51,6 @@ class CreateYearlyFees(YearStep):
 
     @cached_property
     def suggested_fees(self) -> list[SuggestedFee]:
-        """Return a suggested fee for each member that still needs a fee."""
         return suggest_yearly_fees(list(members_without_yearly_fee(self.year)), self.year)
 
     @cached_property
@@ -74,7 +73,6 @@ class CreateYearlyFees(YearStep):
         return sha256(str(listed).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Return a refusal if there is no class of fee, or if no member needs a fee for the year."""
         if self.suggested_fees:
             return []
         if not FeeClass.objects.exists():
@@ -91,7 +89,6 @@ class CreateYearlyFees(YearStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Explain how to fill in the table of amounts, and what was assumed about classes and days of joining."""
         sentences = [
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
@@ -111,7 +108,6 @@ class CreateYearlyFees(YearStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Save a fee for each amount that is filled in."""
         fees = []
         for proposal in self.suggested_fees:
             amount = self.cleaned_data[f"amount_{proposal.member.pk}"]
@@ -127,7 +123,6 @@ class MemberWithStatusField(forms.ModelChoiceField):
     """A choice of members that marks those which are not active."""
 
     def label_from_instance(self, member: Member) -> str:
-        """Return the member's name, with its status unless it is active."""
         if member.status == Member.Status.ACTIVE:
             return str(member)
         return f"{member} ({member.get_status_display()})"
@@ -187,18 +182,15 @@ class AddFee(YearStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Explain that saving the fee sends no payment notice."""
         return Preview([_("Saving sends nothing. You send the payment notices afterwards.")])
 
     def take(self, by: User) -> str:
-        """Create the fee from the form's values, through the ledger."""
         fee = Fee(**self.cleaned_data)
         ledger.charge_fees([fee])
         message = _("Added: %(fee)s, %(amount)s.") % {"fee": fee, "amount": euros(fee.amount)}
         return f"{message} {notices.describe_why_fee_on_hold(fee)}".strip()
 
     def success_url(self) -> str:
-        """Return the URL of the fee's year, or of this form with the same kind and year if the user wants another."""
         year = self.cleaned_data["year"]
         if "_another" in self.data:
             return reverse("admin:fees-add", args=[self.year], query={"kind": self.cleaned_data["kind"], "year": year})

@@ -31,7 +31,6 @@ class DeferFee(FeeStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the day that was agreed earlier, and say how to clear it."""
         super().__init__(*args, **kwargs)
         if self.can_withdraw:
             self.initial["deferred_until"] = self.record.deferred_until
@@ -44,12 +43,10 @@ class DeferFee(FeeStep):
         return fee.deferred_until is not None and fee.deferred_until != fee.due_on
 
     def state(self) -> str:
-        """Add the agreed day to the fingerprint."""
         return f"{super().state()} {self.record.deferred_until}"
 
     @classmethod
     def obstacle(cls, record: Fee) -> str:
-        """Return a refusal if nothing is left to pay."""
         if record.left:
             return ""
         return _("Nothing is left to pay of this fee.")
@@ -70,7 +67,6 @@ class DeferFee(FeeStep):
         return day
 
     def preview(self) -> Preview:
-        """Say what the day changes, and that nothing is sent."""
         message = _("Until that day, the unpaid %(amount)s is not overdue, and reminders leave it out.")
         return Preview([message % {"amount": euros(self.record.left)}, _("No new notice or email is sent.")])
 

@@ -38,7 +38,6 @@ class DismissQuestion(Step[FeeSettings]):
         super().__init__(data, record=record)
 
     def preview(self) -> Preview:
-        """Say when dismissing is right, and how to take it back."""
         return Preview(
             [
                 _("No money is recorded. Do this only if the entry is not a fee, or is already recorded."),
@@ -58,7 +57,6 @@ class DismissQuestion(Step[FeeSettings]):
         return reverse("admin:fees-statement")
 
     def extra_context(self) -> dict[str, list[str]]:
-        """Give the template the entry and its members, to show below the title."""
         return {
             "also": [
                 str(self.entry),

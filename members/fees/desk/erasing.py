@@ -36,13 +36,11 @@ class ErasePayer(Step[Fee]):
         super().__init__(data, record=record)
 
     def obstacles(self) -> list[str]:
-        """Return a refusal if the payer's details have been erased already."""
         if self.entries.exists():
             return []
         return [_("The payer’s details have already been erased.")]
 
     def preview(self) -> Preview:
-        """Describe which of the payer's details are erased, and what stays."""
         message = _("The payer’s name, account and reference are erased from all of this payer’s payments (%(count)d).")
         return Preview(
             [
@@ -52,10 +50,8 @@ class ErasePayer(Step[Fee]):
         )
 
     def take(self, by: User) -> str:
-        """Erase the name, account and purpose from the payer's bank entries."""
         erase_payers(self.entries)
         return _("The payer’s details are erased.")
 
     def extra_context(self) -> dict[str, list[str]]:
-        """Give the template the payer's name and account, to show below the title."""
         return {"also": [text for text in (self.entry.payer_name, self.entry.payer_iban) if text]}

@@ -22,7 +22,6 @@ class NoteInvoice(FeeStep):
     invoice_number = forms.CharField(label=gettext_lazy("Number of the invoice"), max_length=40, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the field with the fee's stored invoice number."""
         super().__init__(*args, **kwargs)
         self.initial["invoice_number"] = self.record.invoice_number
 
@@ -31,7 +30,6 @@ class NoteInvoice(FeeStep):
         return self.record.invoice_number
 
     def preview(self) -> Preview:
-        """Explain that the number appears in the workbook and helps to recognise payments in bank statements."""
         return Preview(
             [
                 _("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
@@ -40,7 +38,6 @@ class NoteInvoice(FeeStep):
         )
 
     def take(self, by: User) -> str:
-        """Save the typed invoice number on the fee."""
         self.record.invoice_number = clean_line(self.cleaned_data["invoice_number"])
         self.record.save(update_fields=["invoice_number"])
         return _("The number of the invoice is saved.")
@@ -50,5 +47,4 @@ class NoteInvoice(FeeStep):
         return Subject(Fee, self.record.pk).url
 
     def success_url(self) -> str:
-        """Return the URL of the fee's overview."""
         return self.back_url()

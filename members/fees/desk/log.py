@@ -36,7 +36,6 @@ LOGGED_FOR = [Fee, FeeSettings]
 
 
 def _describe_settings_change(row: FeeSettingsEvent, before: FeeSettingsEvent | None) -> Words:
-    """Describe that fees were switched on or off, or which settings changed."""
     if row.pgh_label == "delete":
         return _("Fees are switched off."), []
     if row.pgh_label == "insert":
@@ -47,7 +46,6 @@ def _describe_settings_change(row: FeeSettingsEvent, before: FeeSettingsEvent | 
 
 
 def _describe_class_change(row: FeeClassEvent, before: FeeClassEvent | None) -> Words:
-    """Describe a class that was added, changed or removed, with its amount."""
     if row.pgh_label == "delete":
         return _("Class removed: %(fee_class)s") % {"fee_class": _format_fee_class(row)}, []
     if before is None:
@@ -66,7 +64,6 @@ def _format_fee_class(row: FeeClassEvent) -> str:
 
 
 def _describe_billing_change(row: BillingEvent, before: None) -> Words:
-    """Describe that a member's billing email changed, or which class was chosen for it."""
     if row.pgh_label == "email":
         return _("Billing email changed"), []
     if row.fee_class_id is None:
@@ -98,13 +95,11 @@ def _describe_fee_change(row: FeeEvent, before: FeeEvent | None) -> Words:
 
 
 def describe_notice(notice: PaymentNotice, before: None) -> Words:
-    """Describe a notice with its number, amount and last day."""
     values = {"number": notice.number, "amount": euros(notice.to_pay), "day": short_date(notice.due_on)}
     return _("Notice %(number)s issued: %(amount)s to pay by %(day)s") % values, []
 
 
 def describe_payment(payment: Payment, before: None) -> Words:
-    """Describe a payment with its amount, day and source, or a reversal with its cause."""
     if payment.cancels_id:
         message = _("Return of money undone: %(amount)s, dated %(day)s")
     elif payment.cause == Payment.Cause.RETURNED and payment.bank_entry_id:
@@ -166,7 +161,6 @@ TRAILS = [
 
 
 def fee_timeline_entries(fee: Fee) -> list[Entry]:
-    """Return the entries of a fee's timeline."""
     entries = []
     for line in lines_about(fee):
         what, *details = line.sentences or [_("Details changed")]

@@ -35,7 +35,6 @@ class TouchesFees(Step[Member]):
     shows_fees = False
 
     def adapt_to(self, user: Account) -> None:
-        """Set `shows_fees` to whether this user may see fees."""
         self.shows_fees = sees_fees(user)
 
 
@@ -103,7 +102,6 @@ class AsksAboutFeesOnLeaving(DatedStep):
         return self._has_fees_for_later_years() and all(are_later)
 
     def _new_amounts_for_choice(self, choice: str) -> dict[Fee, Decimal]:
-        """Return the fees that this answer changes, with their new amounts."""
         amounts = {fee: access.amount_on_leaving(fee, choice, self.entered_day_or_today) for fee in self.open_fees}
         return {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
 
@@ -132,7 +130,6 @@ class AsksAboutFeesOnLeaving(DatedStep):
         return labels
 
     def _choices_with_balances(self) -> list[tuple[str, str]]:
-        """Return the answers, each with what the member would then owe or have overpaid."""
         balance = ledger.balance(self.record)
         choices = []
         for choice, label in self._choice_labels().items():
@@ -263,7 +260,6 @@ class AsksAboutFeesOnLeaving(DatedStep):
 
 
 def _describe_balance(balance: Decimal) -> str:
-    """Return a phrase that says what the member owes or has overpaid."""
     if balance > 0:
         return _("left to pay: %(amount)s") % {"amount": euros(balance)}
     if balance < 0:
@@ -305,7 +301,6 @@ class ChargesReadmissionFees(DatedStep):
 
     @transaction.atomic
     def take(self, by: User) -> "StrOrPromise":
-        """Readmit the member, and propose or restore its fees."""
         # Correcting the day months later must not lose the fees that the first attempt was charged.
         entered_on = day_readmission_first_entered(self.record)
         message = super().take(by)

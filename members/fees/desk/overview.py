@@ -21,7 +21,6 @@ from members.models import Fee, FeeClass, Payment, ReplacedPayment
 
 
 def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
-    """Show the fee's overview."""
     (row,) = load_fee_rows(Fee.objects.filter(pk=fee.pk).select_related("member"))
     standing = Payment.objects.without_cancelled_refunds().filter(fee=fee)
     payments = list(standing.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))

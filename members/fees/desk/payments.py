@@ -25,7 +25,6 @@ if TYPE_CHECKING:
 def day_until_today_field(
     label: "StrOrPromise", help_text: "StrOrPromise" = "", *, required: bool = True
 ) -> forms.DateField:
-    """Return a field for a day until today, which is prefilled with today."""
     return forms.DateField(
         label=label,
         help_text=help_text,
@@ -55,7 +54,6 @@ class RecordPayment(FeeStep):
     day = day_until_today_field(gettext_lazy("Received on"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the amount field with what is left to pay of the fee."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.left or None
 
@@ -76,7 +74,6 @@ class RecordPayment(FeeStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Record the payment, and say what is left."""
         fee = self.record
         amount = self.cleaned_data["amount"]
         ledger.record_payments([Payment(fee=fee, amount=amount, day=self.cleaned_data["day"], recorded_by=by)])
@@ -106,7 +103,6 @@ class MarkSeveralPaid(YearStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Limit the choices of the field `fees` to the year's unpaid fees."""
         super().__init__(*args, **kwargs)
         field = cast(UnpaidFeesField, self.fields["fees"])
         field.queryset = self.unpaid_fees_of_year()
@@ -114,21 +110,17 @@ class MarkSeveralPaid(YearStep):
         field.error_messages["invalid_choice"] = self.stale
 
     def unpaid_fees_of_year(self) -> FeeQuerySet:
-        """Return the year's unpaid fees."""
         return unpaid_fees().filter(year=self.year)
 
     def state(self) -> str:
-        """Return a checksum of the amounts that the page shows."""
         return sha256(repr(list(self.unpaid_fees_of_year().values_list("pk", "amount", "paid"))).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Return a refusal if the year has no unpaid fee."""
         if self.unpaid_fees_of_year().exists():
             return []
         return [_("No fee of this year is unpaid.")]
 
     def preview(self) -> Preview:
-        """Explain that each ticked fee is recorded as paid in full, and that no email is sent."""
         return Preview(
             [
                 _("For each ticked fee, a payment of all that is left is recorded."),
@@ -139,7 +131,6 @@ class MarkSeveralPaid(YearStep):
         )
 
     def take(self, by: User) -> str:
-        """Record one payment for each ticked fee."""
         day = self.cleaned_data["day"]
         payments = [Payment(fee=fee, amount=fee.left, day=day, recorded_by=by) for fee in self.cleaned_data["fees"]]
         ledger.record_payments(payments)

@@ -29,7 +29,6 @@ class UndoRefund(Step[Payment]):
 
     @classmethod
     def obstacle(cls, refund: Payment) -> str:
-        """Return a refusal if the refund is cancelled already, or if a later reversal depends on it, or else ""."""
         if not refunds.uncancelled_refunds().filter(pk=refund.pk).exists():
             return _("This has already been undone.")
         if reversal := refunds.reversal_cut_short_by(refund):
@@ -65,7 +64,6 @@ class UndoRefund(Step[Payment]):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Cancel the refund."""
         refunds.cancel_refund(self.record, by=by)
         message = _("The return of the money is undone.")
         if self.record.bank_entry:
@@ -73,11 +71,9 @@ class UndoRefund(Step[Payment]):
         return message
 
     def back_url(self) -> str:
-        """Return the URL of the overview of the refund's fee."""
         return Subject(Fee, self.record.fee_id).url
 
     def extra_context(self) -> dict[str, list[str]]:
-        """Give the template the fee, to show below the title."""
         return {"also": [str(self.record.fee)]}
 
 
@@ -104,7 +100,6 @@ class UndoRefundedCredit(Step[Fee]):
         super().__init__(data, record=record)
 
     def preview(self) -> Preview:
-        """Say that the payment by hand and its refund stay, and how the credit is recorded."""
         sentences = [_("The payment by hand and its return stay in the books, as money apart from this credit.")]
         for link in self.credit.replacements.filter(amount__gt=0):
             sentences.append(COUNTS_AGAIN % {"fee": link.payment.fee, "amount": euros(link.amount)})
@@ -120,5 +115,4 @@ class UndoRefundedCredit(Step[Fee]):
         return reverse("admin:fees-statement")
 
     def extra_context(self) -> dict[str, list[str]]:
-        """Give the template the credit and its payer, to show below the title."""
         return {"also": [text for text in (str(self.credit), self.credit.payer_name) if text]}

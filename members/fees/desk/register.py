@@ -41,7 +41,6 @@ class FeesCard:
 
     @property
     def visible_fees(self) -> list[FeeRow]:
-        """Return the fees that the card shows unfolded: all unpaid ones, and the first `SETTLED_SHOWN` settled ones."""
         return self.unpaid + self.settled[:SETTLED_SHOWN]
 
     @property
@@ -87,11 +86,9 @@ class UnpaidFilter(admin.SimpleListFilter):
     parameter_name = "fees"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Return the filter's choices: members with an unpaid fee, and members with an overdue one."""
         return [("unpaid", _("unpaid")), ("overdue", _("overdue"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Return the members that have an unpaid or an overdue fee, as chosen, or all members if nothing is chosen."""
         if self.value() == "unpaid":
             return queryset.filter(pk__in=Fee.objects.unpaid().values("member"))
         if self.value() == "overdue":

@@ -38,7 +38,6 @@ class RemindMembers(YearStep):
         return debtors(overdue_fees_to_remind_of(self.year))
 
     def obstacles(self) -> list[str]:
-        """Return a refusal if no fee is overdue."""
         if self.overdue_debtors:
             return []
         if fees_on_hold().overdue().filter(year__lte=self.year).exists():
@@ -46,7 +45,6 @@ class RemindMembers(YearStep):
         return [_("No fee is overdue, so nobody needs a reminder.")]
 
     def preview(self) -> Preview:
-        """Explain who is emailed, up to which day bank statements were read, and why some members are not listed."""
         if not any(debtor.can_be_reminded for debtor in self.overdue_debtors):
             return Preview([_("Nobody can be reminded now: these members were reminded today or have no address.")])
         sentences = [
@@ -59,7 +57,6 @@ class RemindMembers(YearStep):
         return Preview(sentences)
 
     def _describe_statement_coverage(self) -> str:
-        """Return the sentence that says up to which day bank statements were read."""
         day = self.record.statement_until
         if day is None:
             return _("No bank statement has been read. Record the latest payments before you remind.")
@@ -67,7 +64,6 @@ class RemindMembers(YearStep):
         return message % {"day": date_format(day, "DATE_FORMAT")}
 
     def _is_ticked(self, debtor: Debtor) -> bool:
-        """Return whether the member's box is ticked: as it was submitted, or else as suggested."""
         if self.is_bound:
             return str(debtor.payer.member.pk) in self["members"].data
         return debtor.is_reminder_suggested
@@ -87,7 +83,6 @@ class RemindMembers(YearStep):
         }
 
     def take(self, by: User) -> str:
-        """Send the reminders, and name the ticked members that got none."""
         ticked = list(self.cleaned_data["members"])
         reminded = {debtor.payer.member for debtor in send_reminders([member.pk for member in ticked])}
         sentences = []

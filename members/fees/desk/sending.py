@@ -42,7 +42,6 @@ class MemberFeesToSend:
 
     @property
     def left_to_pay(self) -> Decimal:
-        """Return the total that is left to pay of these fees."""
         return sum((fee.left for fee in self.fees), ZERO)
 
 
@@ -78,26 +77,22 @@ class SendNotices(YearStep):
 
     @cached_property
     def fees_by_member(self) -> list[MemberFeesToSend]:
-        """Return the fees to send, grouped by member."""
         fees = notices.group_fees_by_member(self.unsent_fees)
         payer_by_member = payers_by_member(fees.keys())
         return [MemberFeesToSend(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
     def state(self) -> str:
-        """Return a checksum of the amounts, the account and the number that the page shows."""
         amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent_fees]
         account = self.record
         number = peek_next_number(PaymentNotice, "sequence", year=self.year)
         return sha256(repr([amounts, number, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Return a refusal if no fee waits for its first notice."""
         if self.unsent_fees:
             return []
         return self._describe_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
 
     def _describe_members_on_hold(self) -> list[str]:
-        """Return a sentence on the leaving members whose fees are left out, if there are any."""
         on_hold = fees_on_hold().unsent().filter(year=self.year)
         members = list(Member.objects.filter(pk__in=on_hold.values("member")))
         if not members:
@@ -106,7 +101,6 @@ class SendNotices(YearStep):
         return [message % {"members": notices.format_short_member_list(members)}]
 
     def _describe_earlier_debts(self) -> list[str]:
-        """Return a sentence on those who get a notice and still owe for an earlier year, if there are any."""
         members = Member.objects.filter(pk__in=[fee.member_id for fee in self.unsent_fees])
         debtors = members.filter(pk__in=Fee.objects.unpaid().filter(year__lt=self.year).values("member"))
         if not debtors:
@@ -115,7 +109,6 @@ class SendNotices(YearStep):
         return [message % {"members": ", ".join(map(str, debtors))}]
 
     def preview(self) -> Preview:
-        """State the number of notices, their total and the account, and name the members without an address."""
         count = len(self.unsent_fees)
         total = sum((fee.left for fee in self.unsent_fees), ZERO)
         issued = ngettext(
@@ -154,7 +147,6 @@ class SendNotices(YearStep):
         }
 
     def take(self, by: User) -> str:
-        """Issue and email the notices."""
         sent = notices.send_notices(self.unsent_fees, by)
         if sent.unreached:
             self.message_level = messages.WARNING
@@ -175,7 +167,6 @@ class SendOneNotice(FeeStep):
 
     @classmethod
     def title_for(cls, fee: Fee) -> str:
-        """Return the step's title for this fee: to send the notice, to send it again, or only to issue it."""
         if fee.state != Fee.Standing.UNSENT:
             return _("Send the notice again")
         if not payer_of(fee.member_id).recipients:
@@ -203,7 +194,6 @@ class SendOneNotice(FeeStep):
         return []
 
     def preview(self) -> Preview:
-        """Say which notice is sent, and to whom."""
         fee = self.record
         if fee.state == Fee.Standing.UNSENT:
             sentences = [
@@ -219,7 +209,6 @@ class SendOneNotice(FeeStep):
         return Preview(sentences, recipients=self.payer.recipients)
 
     def _describe_resending(self) -> str:
-        """Return the sentence that says whether the notice is sent as it is, or replaced."""
         notice = current_or_draft_notice(self.record)
         if notice.pk:
             return _("Notice %(number)s is sent again.") % {"number": notice.number}
@@ -227,7 +216,6 @@ class SendOneNotice(FeeStep):
         return message % {"amount": euros(notice.to_pay)}
 
     def extra_context(self) -> dict[str, object]:
-        """Give the template a preview of the email, unless the step is refused."""
         fee = self.record
         if self.obstacles():
             return {}
@@ -236,7 +224,6 @@ class SendOneNotice(FeeStep):
         return {"letters": notices.render_notice_emails(self.payer, [current_or_draft_notice(fee)])}
 
     def take(self, by: User) -> str:
-        """Send the fee's first notice, or its current one again. The message is a warning if nobody can be emailed."""
         if self.record.state == Fee.Standing.UNSENT:
             sent = notices.send_notices([self.record], by)
         else:

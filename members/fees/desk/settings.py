@@ -64,7 +64,6 @@ class SwitchFeesOff(Step[FeeSettings]):
         return ""
 
     def preview(self) -> Preview:
-        """Explain that the account, the amounts and the members' billing details are removed."""
         return Preview(
             [
                 _("The account, the amounts and the members’ billing details are removed."),
@@ -73,7 +72,6 @@ class SwitchFeesOff(Step[FeeSettings]):
         )
 
     def take(self, by: User) -> str:
-        """Remove the settings, the classes, the members' billing details and what statements left open."""
         Billing.objects.all().delete()
         FeeClass.objects.all().delete()
         StatementPeriod.objects.all().delete()
@@ -82,11 +80,9 @@ class SwitchFeesOff(Step[FeeSettings]):
         return _("Fees are switched off.")
 
     def back_url(self) -> str:
-        """Return the URL of the settings of fees."""
         return reverse("admin:fees-settings")
 
     def success_url(self) -> str:
-        """Return the URL of the list of all settings."""
         return reverse("admin:settings")
 
 
@@ -111,5 +107,4 @@ class FeeSettingsAdmin(DeskAdmin):
         ]
 
     def redirect_to_settings(self, request: HttpRequest, pk: int | None = None) -> HttpResponse:
-        """Redirect to the page of the settings."""
         return redirect("admin:fees-settings")

@@ -55,7 +55,6 @@ class FeeClassRow(Prompts, forms.Form):
 
     @property
     def has_class_to_keep(self) -> bool:
-        """Return whether the submitted row describes a class to keep."""
         return not self.is_blank and not self["remove"].data
 
     def clean(self) -> None:
@@ -64,7 +63,6 @@ class FeeClassRow(Prompts, forms.Form):
             self.add_error("amount", _("Enter the yearly fee, or 0 if these members pay none."))
 
     def values(self) -> dict[str, object]:
-        """Return the valid row's values for the fields of its class."""
         return {name: self.cleaned_data[name] for name in CLASS_FIELDS}
 
 
@@ -112,7 +110,6 @@ class FeeSettingsForm(OptimisticLockForm):
         return _field_values(self.stored, SETTINGS_FIELDS) | written
 
     def _stored_fingerprint(self) -> str:
-        """Return a fingerprint of the stored settings and classes."""
         return sha256(repr(self._stored_values()).encode()).hexdigest()
 
     def _stored_values(self) -> tuple[dict[str, object], list[dict[str, object]]]:
@@ -141,7 +138,6 @@ class FeeSettingsForm(OptimisticLockForm):
 
     @property
     def class_rows(self) -> list[FeeClassRow]:
-        """Return the submitted rows that describe classes."""
         return [row for row in self.rows if row.has_class_to_keep]
 
     def clean_iban(self) -> str:
@@ -151,7 +147,6 @@ class FeeSettingsForm(OptimisticLockForm):
         return str(iban.compact(self.cleaned_data["iban"]))
 
     def clean_entry_fee(self) -> Decimal:
-        """Return the entry fee, which is zero if the field is empty."""
         return self.cleaned_data["entry_fee"] or ZERO
 
     def clean(self) -> dict[str, Any]:
@@ -190,7 +185,6 @@ class FeeSettingsForm(OptimisticLockForm):
             smallest.add_error("from_employees", message)
 
     def _is_stored_already(self) -> bool:
-        """Return whether the valid form has the same settings and classes as the database."""
         settings, classes = self._stored_values()
         if settings != {name: self.cleaned_data[name] for name in SETTINGS_FIELDS}:
             return False
@@ -232,5 +226,4 @@ class FeeSettingsForm(OptimisticLockForm):
 
 
 def _field_values(record: FeeSettings | FeeClass, names: Sequence[str]) -> dict[str, object]:
-    """Return the record's values of these fields."""
     return {name: getattr(record, name) for name in names}

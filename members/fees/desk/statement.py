@@ -54,7 +54,6 @@ class StatementForm(Prompts, forms.Form):
     )
 
     def __init__(self, request: HttpRequest) -> None:
-        """Bind the form to the request if that is an upload."""
         if request.method == "POST" and "statement" not in request.POST:
             super().__init__(request.POST, request.FILES)
         else:

@@ -172,7 +172,6 @@ class StatementReview:
 
     @property
     def newly_dismissed_count(self) -> int:
-        """Return the number of entries that this review dismisses."""
         return sum(1 for answer in self.answers if answer.value in answer.dismissals)
 
     @transaction.atomic

@@ -57,10 +57,7 @@ def may_be_in_the_books(finding: EntryFinding) -> bool:
 
 
 class RowBuilder:
-    """A builder of one review's rows."""
-
     def __init__(self, review: StatementReview, words: ReviewTexts) -> None:
-        """Create the builder."""
         self._review = review
         self._words = words
 

@@ -42,8 +42,6 @@ GROUP_ANSWERS = {
 
 
 class ReviewTexts:
-    """The texts of one review."""
-
     def __init__(self, review: StatementReview) -> None:
         """Start with empty caches. Most days and fees occur in many rows, and translating them is slow."""
         self._books = review.matching.books
@@ -63,7 +61,6 @@ class ReviewTexts:
         return date_format(day, "MONTH_DAY_FORMAT")
 
     def _describe_fee(self, fee: Fee) -> str:
-        """Return the fee's member and what the fee is for."""
         return f"{self._names[fee.member_id]} – {fee.title}"
 
     def describe_payer(self, entry: StatementEntry) -> str:
@@ -204,7 +201,6 @@ class ReviewTexts:
         return _("Deduct it from the payment (%(payment)s): %(fee)s") % {"payment": payment, "fee": fees}
 
     def dismissal_label(self, finding: EntryFinding, dismissal: Dismissal) -> str:
-        """Return the answer that dismisses the entry for this reason."""
         lookalike = finding.possible_duplicate
         if dismissal is Dismissal.NOT_A_FEE or lookalike is None:
             return _("Not a fee")
@@ -228,12 +224,10 @@ class ReviewTexts:
         return "; ".join(f"{self.fee(fee)} ({euros(amount)})" for fee, amount in booking.shares)
 
     def _describe_fees(self, fees: Iterable[Fee]) -> str:
-        """Return the members and titles of these fees."""
         return "; ".join(map(self.fee, fees))
 
 
 def describe_saved_review(review: StatementReview) -> str:
-    """Return one line about what has been saved."""
     saved = [finding for finding, _booking in review.entries_to_record]
     credits = [
         finding.amount - booking.rest for finding, booking in review.entries_to_record if not finding.is_reversal

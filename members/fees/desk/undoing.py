@@ -180,7 +180,6 @@ class UndoPayment(Step[Payment]):
 
     @classmethod
     def obstacle(cls, payment: Payment) -> str:
-        """Return a refusal if the payment has been undone in full, or else ""."""
         if payment.remaining:
             return ""
         return _("This payment has already been undone.")
@@ -190,7 +189,6 @@ class UndoPayment(Step[Payment]):
         return str(self.record.remaining)
 
     def clean_amount(self) -> Decimal:
-        """Return the amount to undo. Raise ValidationError if it is more than remains of the payment."""
         amount: Decimal = self.cleaned_data["amount"]
         if amount > self.record.remaining:
             message = _("The amount cannot be more than %(most)s.")
@@ -224,7 +222,6 @@ class UndoPayment(Step[Payment]):
             self.add_error("day", message % {"when": short_date(self.record.day)})
 
     def preview(self) -> Preview:
-        """Say what undoing does to the fee and to later statements."""
         sentences = [
             _("The amount no longer counts for this fee. The payment and its reversal both stay in the history.")
         ]
@@ -274,7 +271,6 @@ class UndoPayment(Step[Payment]):
         return " ".join(sentences)
 
     def back_url(self) -> str:
-        """Return the URL of the overview of the payment's fee."""
         return Subject(Fee, self.record.fee_id).url
 
     def extra_context(self) -> dict[str, Any]:
@@ -286,5 +282,4 @@ class UndoPayment(Step[Payment]):
 
 
 def _describe_payment(payment: Payment, amount: Decimal) -> str:
-    """Return this amount of a payment with its day, its member and its fee."""
     return f"{euros(amount)}, {short_date(payment.day)}, {payment.fee}"

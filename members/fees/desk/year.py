@@ -47,15 +47,12 @@ class FeeList:
     states: dict[Fee, Standing]
 
     def __len__(self) -> int:
-        """Return the number of fees."""
         return len(self.states)
 
     def __iter__(self) -> Iterator[Fee]:
-        """Iterate over the fees."""
         return iter(self.states)
 
     def filter_by_state(self, name: str) -> "FeeList":
-        """Return a list of only those fees whose state belongs to the filter with this name in `FILTERS`."""
         _title, wanted = FILTERS[name]
         return FeeList({fee: state for fee, state in self.states.items() if state in wanted})
 
@@ -64,7 +61,6 @@ class FeeList:
 
     @property
     def amount(self) -> Decimal:
-        """Return the sum of the fees."""
         return self._sum(attrgetter("amount"))
 
     @property
@@ -74,7 +70,6 @@ class FeeList:
 
     @property
     def left(self) -> Decimal:
-        """Return what is left to pay."""
         return self._sum(attrgetter("left"))
 
     @property
@@ -147,7 +142,6 @@ def _count_members_to_remind(year: int, *, has_questions: bool) -> int:
 
 
 def _chosen_year(request: HttpRequest) -> int:
-    """Return the year that the query string names, or the current one if it names no possible year."""
     asked_for = request.GET.get("year", "")
     if asked_for in map(str, YEARS):
         return int(asked_for)
@@ -169,7 +163,6 @@ def _fee_states_up_to_year(year: int) -> dict[Fee, Standing]:
 
 
 def _load_table_rows(fees: Iterable[Fee]) -> list[FeeRow]:
-    """Return the table's rows for these fees, after loading their members."""
     fees = list(fees)
     prefetch_related_objects(fees, Prefetch("member", Member.objects.only(*MEMBER_COLUMNS)))
     return load_fee_rows(fees)

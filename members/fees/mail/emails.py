@@ -41,7 +41,6 @@ def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put:
 
 
 def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
-    """Email a former member that it still owes these fees."""
     _queue_fee_email(REMAINING_DEBT, payer, fees, account, _bank_transfer_context(fees), put=put)
 
 
@@ -87,7 +86,6 @@ def _queue_fee_email(
 
 
 def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> list[str]:
-    """Return the lines that state a fee's amount, and what is paid if anything is."""
     lines = [f"{title}: {euros(amount)}"]
     if left < amount:
         label = _("Already paid or covered by an overpayment")
@@ -117,7 +115,6 @@ def _describe_unpaid(fee: Fee) -> str:
 
 
 def _describe_settled(fee: Fee) -> str:
-    """Return the line that says why nothing is left to pay of a fee."""
     if not fee.amount:
         return _("%(fee)s: waived.") % {"fee": fee.title}
     message = _("%(fee)s: the amount is now %(amount)s, and it is paid.")

@@ -23,7 +23,6 @@ def fee_topic(fee_pk: int) -> str:
 
 
 def fee_emails_of_members(member_pks: Collection[int]) -> OutgoingMailQuerySet:
-    """Return the emails about any fee of these members."""
     fee_pks = Fee._base_manager.filter(member__in=member_pks).values_list("pk", flat=True)
     return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
 

@@ -53,14 +53,12 @@ def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
 
 
 def payer_of(member_pk: int) -> Payer:
-    """Return the `Payer` of one member."""
     return payers_by_member([member_pk])[member_pk]
 
 
 def _recipient_for_address(
     member: Member, address: str, people: list[Recipient], languages: dict[str, str]
 ) -> Recipient:
-    """Return the one of a member's people who has this email address, or else the address by itself."""
     for person in people:
         if person.email.lower() == address.lower():
             return person

@@ -165,7 +165,6 @@ def _parse_xml(text: str) -> Element:
     depth = 0
 
     def start(tag: str, attributes: dict[str, str]) -> None:
-        """Open an element under its tag without the namespace prefix. Exit if the XML is nested too deeply."""
         nonlocal depth
         depth += 1
         if depth > DEPTH_MAX:
@@ -173,7 +172,6 @@ def _parse_xml(text: str) -> Element:
         builder.start(tag.rpartition(":")[2], attributes)
 
     def end(tag: str) -> None:
-        """Close the element that was opened last."""
         nonlocal depth
         depth -= 1
         builder.end(tag.rpartition(":")[2])
@@ -321,14 +319,12 @@ def _parse_transaction_details(details: Element, account: str, is_reversal: bool
 
 
 def _party_name(party: Element | None) -> str:
-    """Return the name of a party to a payment, or "" if the file has none."""
     if party is None:
         return ""
     return _first_text_at_paths(party, "Nm", "Pty/Nm")
 
 
 def _party_company_code(party: Element | None) -> str:
-    """Return the company code of a party to a payment, or "" if the file has none."""
     if party is None:
         return ""
     codes = party.findall(".//OrgId/Othr")
@@ -355,7 +351,6 @@ def _payment_purpose(details: Element) -> str:
 
 
 def _first_text_at_paths(element: Element, *paths: str) -> str:
-    """Return the text at the first of these paths that has one, or "" if none has."""
     for path in paths:
         if text := element.findtext(path, "").strip():
             return text
@@ -369,7 +364,6 @@ def _account_number(element: Element, path: str) -> str:
 
 
 def _is_in_euros(amount: Element) -> bool:
-    """Return whether the amount's currency is the euro."""
     return amount.get("Ccy", "").strip().upper() == "EUR"
 
 

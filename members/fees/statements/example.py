@@ -64,7 +64,6 @@ def statement_xml(
 
 
 def _add_entry(statement: Element, entry: ExampleEntry, version: int) -> None:
-    """Add an entry with the details of its payments."""
     element = SubElement(statement, "Ntry")
     _add_nested_elements(element, "Amt", f"{abs(entry.amount):.2f}", Ccy=entry.currency)
     _add_nested_elements(element, "CdtDbtInd", "DBIT" if entry.amount < 0 else "CRDT")

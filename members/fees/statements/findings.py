@@ -231,12 +231,10 @@ class ClueIndex(Generic[Item]):
     """Items that can be found by any of their clues without a search, which keeps matching linear."""
 
     def __init__(self) -> None:
-        """Create an empty index."""
         self._items: dict[Hashable, dict[Item, None]] = defaultdict(dict)
         self._clues: dict[Item, set[Hashable]] = {}
 
     def add(self, item: Item, clues: Iterable[Hashable]) -> None:
-        """Add the item to the index under each of these clues."""
         self._clues[item] = set(clues)
         for clue in self._clues[item]:
             self._items[clue][item] = None

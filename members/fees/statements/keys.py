@@ -63,7 +63,6 @@ class EqualPaymentCounter:
     """A counter that gives each of a file's equal payments its own key, and a repeated payment the same key again."""
 
     def __init__(self) -> None:
-        """Create a counter that has seen no payment yet."""
         self.latest: dict[str, tuple[Coverage, str]] = {}
 
     def assign_key(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:

@@ -45,7 +45,6 @@ def covered_periods(sections: Sequence[CamtSection]) -> list[AccountPeriod]:
 
 
 def page_number(section: CamtSection) -> int:
-    """Return the number of the statement's page, which is 1 if it states none."""
     if section["page"].isdecimal():
         return int(section["page"])
     return 1
@@ -95,7 +94,6 @@ def _parse_time_snapped_to_midnight(text: str) -> datetime | None:
 
 
 def _midnight(day: date) -> datetime:
-    """Return the first moment of the bank's day."""
     return datetime.combine(day, time.min, BANKS_ZONE)
 
 
@@ -158,7 +156,6 @@ def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> l
 
 
 def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[str]:
-    """Return a warning of each gap that `find_gaps` finds."""
     message = _(
         "No statement covers the time from %(first)s to %(last)s. Upload one for it too, so that no payment is missed."
     )

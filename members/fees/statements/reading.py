@@ -228,7 +228,6 @@ def _parse_day_and_amount(entry: camt.CamtEntry, today: date) -> tuple[date, Dec
 
 
 def _wrong_account_error(other: str, ibans: Collection[str]) -> str:
-    """Return the refusal of a file that has no statement for our accounts."""
     accounts = {"ours": ", ".join(format_iban(iban) for iban in sorted(ibans)), "other": format_iban(other)}
     if not other:
         return _("The statement names no account. Download the statement of the account %(ours)s.") % accounts

@@ -145,5 +145,4 @@ def _may_introduce_a_notice(text: str) -> bool:
 
 
 def _member_pks_of_fees(fees: Iterable[Fee]) -> list[int]:
-    """Return the primary key of each fee's member."""
     return [fee.member_id for fee in fees]

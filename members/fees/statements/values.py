@@ -48,7 +48,6 @@ def parse_bank_datetime(text: str) -> datetime | None:
 
 
 def has_time(text: str) -> bool:
-    """Return whether the text states a time of day, and not only a date."""
     found = MOMENT.fullmatch(text)
     return bool(found and found["time"])
 

@@ -64,7 +64,6 @@ class NameIndex:
         self._longest_by_first_word: dict[str, int] = {}
 
     def _stems_of_name(self, name: str) -> tuple[str, ...]:
-        """Return the name's words without their endings."""
         return tuple(map(self._stem, _name_words_in_order(name)))
 
     def add(self, name: str, member_pk: int) -> None:

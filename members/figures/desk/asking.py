@@ -109,7 +109,6 @@ def _was_asked_today(figures: YearlyFigures) -> bool:
 
 
 def _next_email_template(figures: YearlyFigures) -> str:
-    """Return the kind of email that the member gets next."""
     if figures.asked_at:
         return "members/emails/figures_reminder"
     return "members/emails/figures_asked"
@@ -141,14 +140,12 @@ class AskForFigures(Step[Identity]):
     template = "admin/members/figures/ask.html"
 
     def __init__(self, data: QueryDict | None, year: int, sender: User) -> None:
-        """Create the step for this year's figures."""
         self.year = year
         self.sender = sender
         super().__init__(data, record=identity())
 
     @cached_property
     def missing_figures(self) -> MissingFigures:
-        """Return the figures that have no answer."""
         return classify_missing_figures(figures_by_member(self.year))
 
     def state(self) -> str:
@@ -157,7 +154,6 @@ class AskForFigures(Step[Identity]):
         return f"{self.year} {last} {fingerprint_contacts(self.missing_figures.contacts.invitable)}"
 
     def obstacles(self) -> list[str]:
-        """Return why no email would be sent, if that is so."""
         if self.missing_figures.reached_count:
             return []
         if self.missing_figures.emailed_today:
@@ -243,5 +239,4 @@ class AskForFigures(Step[Identity]):
         return message % {"count": count}
 
     def back_url(self) -> str:
-        """Return to the year's table."""
         return table_url(self.year)

@@ -9,7 +9,6 @@ from members.models import Member, PublishedTotalEvent, YearlyFiguresEvent
 
 
 def _describe_figures_change(row: YearlyFiguresEvent, before: None) -> Words:
-    """Return the log's sentence about a request for figures or a change of them."""
     if row.pgh_label == "asked":
         message = _("Asked by email for the figures of %(year)s")
     else:
@@ -18,7 +17,6 @@ def _describe_figures_change(row: YearlyFiguresEvent, before: None) -> Words:
 
 
 def _describe_totals_change(row: PublishedTotalEvent, before: None) -> Words:
-    """Return the log's sentence about publishing, correcting or withdrawing totals."""
     # A correction may withdraw one total and leave the others.
     if row.is_correction:
         message = _("A mistake in the totals of %(year)s was corrected")

@@ -19,8 +19,6 @@ from members.models import PublishedTotal, User
 
 
 class TotalsStep(Step[Identity]):
-    """A step on one year's totals."""
-
     template = "admin/members/figures/step.html"
 
     def __init__(self, data: QueryDict | None, year: int) -> None:
@@ -30,7 +28,6 @@ class TotalsStep(Step[Identity]):
         super().__init__(data, record=Identity.objects.get())
 
     def back_url(self) -> str:
-        """Return to the year's table."""
         return table_url(self.year)
 
 
@@ -89,7 +86,6 @@ class PublishTotals(TotalsStep):
         return " ".join([str(self.record.totals_year), *drafts, *withdrawn])
 
     def obstacles(self) -> list[str]:
-        """Return why no total would change, if that is so."""
         if any(review.can_change for review in self.reviews):
             return []
         if "on_home_page" in self.fields and _has_total_for_home_page(self.reviews):
@@ -140,7 +136,6 @@ class PublishTotals(TotalsStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Publish the totals."""
         publish_totals(self.year, self.cleaned_data.get("corrected", ()), self.cleaned_data.get("restored", ()))
         if self.cleaned_data.get("on_home_page"):
             Identity.objects.update(totals_year=self.year)
@@ -153,7 +148,6 @@ class WithdrawTotals(TotalsStep):
     title = gettext_lazy("Withdraw the totals")
 
     def preview(self) -> Preview:
-        """Say what disappears, and what publishing again will need."""
         return Preview(
             [
                 _("Neither the home page nor the yearly report will show these totals. The answers stay."),
@@ -163,7 +157,6 @@ class WithdrawTotals(TotalsStep):
         )
 
     def take(self, by: User) -> str:
-        """Withdraw the totals."""
         withdraw_totals(self.year)
         return _("The totals have been withdrawn.")
 
@@ -182,7 +175,6 @@ def _may_choose_for_home_page(user: Account, year: int) -> bool:
 
 
 def _describe_total(total: PublishedTotal) -> str:
-    """Return a rounded total with the number of its answers."""
     message = ngettext("%(total)s (%(count)d answer)", "%(total)s (%(count)d answers)", total.answers)
     return message % {"total": format_figure(total.value), "count": total.answers}
 
@@ -216,7 +208,6 @@ def _describe_publishing_outcome(review: TotalReview) -> str:
 
 
 def _describe_correction(review: TotalReview) -> str:
-    """Say what correcting a total does."""
     if review.draft:
         return _("%(figure)s: publish %(total)s") % {
             "figure": review.total.label,

@@ -36,7 +36,6 @@ class FiguresRow:
 
 
 def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
-    """Return rows that show the figures as they are stored."""
     labels = _labels()
     rows = []
     for figures in listed:
@@ -50,7 +49,6 @@ def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
 
 
 def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
-    """Return rows that show what was typed into these forms, with its errors."""
     labels = _labels()
     rows = []
     for form in forms:
@@ -61,5 +59,4 @@ def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
 
 
 def _labels() -> dict[str, str]:
-    """Return the translated label of each figure, by field name."""
     return {name: str(FiguresForm.base_fields[name].label) for name in YearlyFigures.FIELDS}

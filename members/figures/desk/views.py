@@ -56,7 +56,6 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
 
 
 def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    """Show or take the step that asks for the chosen year's figures."""
     if request.method == "POST":
         member_admin.lock(None)
     step = AskForFigures(submitted_data(request), chosen_year_or_404(request), logged_in_user_or_403(request))
@@ -69,7 +68,6 @@ def _open_publishing_step(request: HttpRequest, year: int) -> HttpResponse:
 
 
 def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:
-    """Show or take a step that publishes or withdraws the chosen year's totals."""
     if request.method == "POST":
         lock_totals()
     return member_admin.run_step(request, step(submitted_data(request), chosen_year_or_404(request)))
@@ -129,12 +127,10 @@ def _has_members_not_yet_asked(missing: list[YearlyFigures]) -> bool:
 
 
 def _has_submitted_row(data: QueryDict, member_id: int) -> bool:
-    """Return whether the submitted table had a row for this member."""
     return f"{member_id}-seen" in data
 
 
 def _submitted_forms(data: QueryDict, rows: list[YearlyFigures]) -> list[FiguresForm]:
-    """Return a bound form for each of the rows that the submitted table had."""
     submitted = [figures for figures in rows if _has_submitted_row(data, figures.member_id)]
     return [FiguresForm(data, figures, prefix=str(figures.member_id)) for figures in submitted]
 
@@ -152,7 +148,6 @@ def _warn_of_removed_members(request: HttpRequest, rows: list[YearlyFigures]) ->
 
 
 def _save_changed_forms(request: HttpRequest, forms: list[FiguresForm]) -> None:
-    """Save the valid forms that change something, and tell the user how many there were."""
     changed = [form for form in forms if form.changes]
     for form in changed:
         form.save_at_desk()

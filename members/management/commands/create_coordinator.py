@@ -23,7 +23,6 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the email address argument and the `--administrator` flag."""
         parser.add_argument("address", help="the person's email address")
         parser.add_argument(
             "--administrator", action="store_true", help="make this one an administrator too, as the first one is"

@@ -28,7 +28,6 @@ class Command(BaseCommand):
     help = "Adds or updates members by company code (else by name) from a workbook or a CSV file; all or nothing."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the argument for the file to import and the `--dry-run` flag."""
         columns = f"needs the column “name”; the columns are: {', '.join(COLUMNS)}. Usual Lithuanian titles work too."
         parser.add_argument("file", type=Path, help=columns)
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
@@ -113,7 +112,6 @@ class Command(BaseCommand):
             self.stderr.write(f"line {line}, column {column}: {reason}")
 
     def report_untranslated_tags(self) -> None:
-        """Print how many tags have no English name, with the URL of the desk page where they can be named."""
         count = untranslated_tags().count()
         if count:
             url = settings.SITE_URL + reverse("admin:members_member_translate")
@@ -132,7 +130,6 @@ def _describe_member_change(effect: RowEffect) -> str:
 
 
 def _quote_and_truncate(value: object) -> str:
-    """Format a value for the command's output: in quotation marks, on one line, and shortened if it is long."""
     if value is None:
         text = ""
     elif isinstance(value, list):

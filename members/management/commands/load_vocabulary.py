@@ -17,7 +17,6 @@ class Command(BaseCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the optional argument for the path of the TOML file."""
         parser.add_argument("file", type=Path, nargs="?", default=DEFAULT_FILE)
 
     def handle(self, *args: object, file: Path, **options: object) -> None:

@@ -70,7 +70,6 @@ class Command(BaseCommand):
     help = "Makes N synthetic Lithuanian organisations, the same ones for the same seed; for benchmarks only."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the argument for the number of members and the `--seed` option."""
         parser.add_argument("count", type=int)
         parser.add_argument("--seed", type=int, default=1)
 
