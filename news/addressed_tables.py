@@ -22,8 +22,6 @@ class Responses(AddressedTable[Row]):
 
 
 class Registrations(Responses[Registration]):
-    """The registrations for events."""
-
     model = Registration
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:

@@ -47,6 +47,5 @@ class PostsTable(Table):
         return post
 
     def save(self, record: Post, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Link the imported post to the member that its `entry` in the cluster's data file names, and save it."""
         record.member = Member.objects.filter(pk__in=self.referenced_pks("member", entry, loaded)).first()
         super().save(record, key, entry, loaded)

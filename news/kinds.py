@@ -50,7 +50,6 @@ class PostKind:
     flag: ClassVar[str]
 
     def __init__(self, post: "Post") -> None:
-        """Wrap the post for which this object supplies the behaviour of its kind (news, event, call or page)."""
         self.post = post
 
     # The form at the desk
@@ -114,7 +113,6 @@ class PostKind:
 
     @classmethod
     def link_to_list(cls) -> Link:
-        """Return the link to the desk's list of the posts of this kind."""
         return Link(cls.desk_list_title, reverse(cls.desk_list_url_name))
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
@@ -138,7 +136,6 @@ class PostKind:
         ]
 
     def readers(self) -> "StrOrPromise":
-        """Return who may read the post, in a word or two."""
         if self.post.members_only:
             return _("Members only")
         return _("Everyone")

@@ -66,7 +66,6 @@ def may_choose_member(user: User | AnonymousUser) -> bool:
 
 
 def may_email_all_members(user: User | AnonymousUser) -> bool:
-    """Return whether the user may have a post emailed to all members."""
     return works_on(user, DeskArea.MEMBERS)
 
 

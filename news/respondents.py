@@ -28,7 +28,6 @@ class Respondent(NamedTuple):
     name: str = ""
 
     def account(self) -> User | None:
-        """Return the active user with this email address, or None."""
         return User.objects.filter(email__iexact=self.email, is_active=True).first()
 
     def logged_in_account(self, user: User | AnonymousUser) -> User | None:
@@ -88,7 +87,6 @@ class Respondent(NamedTuple):
 
 
 def respondent_for_user(user: User | AnonymousUser) -> Respondent | None:
-    """Return a `Respondent` with the user's email address, for registering or answering, or None if anonymous."""
     if not user.is_authenticated:
         return None
     return Respondent(user.email.lower())

@@ -8,7 +8,6 @@ from news.models import CallAnswer, Post, PostQuerySet
 
 
 def describe_calls_to_close(loss: AccessLoss) -> list[str]:
-    """Return the sentence that says how many calls are closed, or no sentence if none is."""
     count = _open_calls_of_leaving_member(loss).count()
     if not count:
         return []

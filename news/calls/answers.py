@@ -8,6 +8,5 @@ from news.models import CallAnswer
 
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:
-    """Mark these answers as withdrawn, and cancel their unsent emails to the calls' authors."""
     forwarding.cancel_answer_emails(answers)
     answers.filter(is_withdrawn=False).update(is_withdrawn=True, changed_at=timezone.now())

@@ -21,7 +21,6 @@ from news.slugs import get_post_by_slug_or_404
 
 @require_http_methods(["GET", "HEAD", "POST"])
 def close_call_view(request: HttpRequest, slug: str) -> HttpResponse:
-    """Ask the call's author to confirm that it should be closed, and on POST close it."""
     user = logged_in_user_or_403(request)
     post = get_post_by_slug_or_404(readable_posts(user).filter(is_call=True), slug)
     if post.acting_author() != user:

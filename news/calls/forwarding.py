@@ -55,7 +55,6 @@ def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed
 
 
 def cancel_answer_emails(answers: Iterable[CallAnswer]) -> None:
-    """Cancel the unsent emails with these answers."""
     _cancel_and_erase_unsent(_emails_with_answers(answers))
 
 
@@ -78,6 +77,5 @@ def _emails_with_answers(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:
 
 
 def _cancel_and_erase_unsent(mails: OutgoingMailQuerySet) -> None:
-    """Cancel those of the emails that are unsent, and delete their bodies."""
     mails.recall()
     mails.filter(recalled=True).delete_bodies()

@@ -88,11 +88,9 @@ class CallKind(PostKind):
     overview_template = "admin/news/call/overview.html"
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Return the call's figures, answers, outcome and next actions for its overview."""
         return overview.overview_context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
-        """Return the call's last day, its offers and who reads the answers, followed by the details of every post."""
         post = self.post
         who_reads = _("The coordinator only")
         has_author = post.acting_author() is not None
@@ -124,7 +122,6 @@ class CallKind(PostKind):
         return describe_call_for_publishing(self.post)
 
     def why_too_late(self, at: datetime) -> str:
-        """Return an error message if the call would be closed at the publication time `at`, or else an empty string."""
         if at < require_not_none(self.post.closes_at):
             return ""
         message = gettext(
@@ -141,7 +138,6 @@ class CallKind(PostKind):
     panel_template = "news/calls/post_panel.html"
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
-        """Return the context of the panel with the answer forms on the call's page."""
         return views.answer_panel_context(self.post, user, person)
 
     def feed_updated_at(self) -> datetime:
@@ -170,7 +166,6 @@ class CallKind(PostKind):
 
     @property
     def is_inviting(self) -> bool:
-        """Return whether the call still takes answers."""
         return self.post.takes_answers
 
     @property

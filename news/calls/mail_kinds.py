@@ -42,7 +42,6 @@ def _describe_proposing_member(context: Context) -> str:
 
 
 def _respondent_name_and_address(context: Context) -> str:
-    """Return the name and the email address of the person who wrote the answer."""
     answer = context["answer"]
     if answer.name:
         return f"{answer.name} ({answer.email})"

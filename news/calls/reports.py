@@ -32,7 +32,6 @@ def figures(year: int) -> list[ReportRow]:
 
 
 def _joint_projects_in_year(year: int) -> QuerySet[Post]:
-    """Return the joint projects whose outcome is dated in the year, in order of that date."""
     return Post.objects.joint_projects().filter(outcome_on__year=year).order_by("outcome_on", "pk")
 
 

@@ -132,12 +132,10 @@ class PostAdmin(AdminWithOverview[Post]):
 
     @admin.action(description=_("Publish …"))
     def publish(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
-        """Redirect to the page that publishes the selected posts."""
         return redirect_to_step(PUBLISH_URL_NAME, posts)
 
     @admin.action(description=_("Unpublish…"))
     def take_back(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
-        """Redirect to the page that unpublishes the selected posts."""
         return redirect_to_step(UNPUBLISH_URL_NAME, posts)
 
     # The form

@@ -20,6 +20,5 @@ def file_checkbox_label(file: Document) -> SafeString:
 
 
 def validate_file_count(count: int) -> None:
-    """Raise ValidationError if `count` is more files than a post may have."""
     if count > settings.ATTACHMENTS_MAX:
         raise ValidationError(_("A post can have at most %(count)d files.") % {"count": settings.ATTACHMENTS_MAX})

@@ -31,7 +31,6 @@ class StateFilter(admin.SimpleListFilter):
     parameter_name = "state"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> "list[tuple[str, StrOrPromise]]":
-        """Offer the publication states, members-only posts, each kind of post, and joint projects as filters."""
         kinds = [kind.desk_filter for kind in registered_kinds() if kind.desk_filter]
         return [
             ("draft", _("draft")),

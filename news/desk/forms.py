@@ -240,7 +240,6 @@ class PostForm(EditForm):
             self.add_error(field, message)
 
     def check_files(self, data: dict[str, Any]) -> None:
-        """Add an error if the post would have too many files after this edit."""
         remaining = [document for document in self.documents if document.pk not in data.get("removed_files", [])]
         try:
             validate_file_count(len(remaining) + len(data.get("new_files", [])))

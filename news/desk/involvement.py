@@ -84,7 +84,6 @@ def _dated_call_answers() -> QuerySet:
 
 
 def _call_entries(member: Member) -> list[Entry]:
-    """Return an entry for each call that the member answered."""
     answers = member.call_answers.standing().select_related("post")
     return [
         _entry_linking_to_post(
@@ -101,7 +100,6 @@ def _dated_partnerships() -> QuerySet:
 
 
 def _project_entries(member: Member) -> list[Entry]:
-    """Return an entry for each joint project that the member took part in."""
     partnerships = _dated_partnerships().filter(member=member).select_related("post")
     return [
         _entry_linking_to_post(part.post, part.at, "handshake", _("Took part in the joint project"))
@@ -115,7 +113,6 @@ def _dated_published_posts() -> QuerySet:
 
 
 def _post_entries(member: Member) -> list[Entry]:
-    """Return an entry for each published post about the member."""
     posts = member.posts.live().in_news()
     return [_entry_linking_to_post(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 

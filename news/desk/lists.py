@@ -21,7 +21,6 @@ IS_DRAFT = Q(status=Post.Status.DRAFT)
 
 
 def _searched_words(request: HttpRequest) -> str:
-    """Return what the user typed into the list's search field."""
     return clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
 
 

@@ -58,7 +58,6 @@ class PublishOldNews(Step[Post]):
         return fingerprint_posts([self.record])
 
     def preview(self) -> Preview:
-        """Say who will see the post, and that nobody is emailed."""
         return Preview(
             [
                 gettext("It appears at once, with the date that you enter. Nobody is emailed."),
@@ -68,7 +67,6 @@ class PublishOldNews(Step[Post]):
         )
 
     def take(self, by: User) -> str:
-        """Publish the post, and return a message that repeats the date."""
         day: date = self.cleaned_data["day"]
         publishing.publish_old_news(Post.objects.filter(pk=self.record.pk), day)
         return gettext("Published with the date %(day)s. Nobody is emailed.") % {"day": date_format(day)}

@@ -13,8 +13,6 @@ from news.pictures import resize_upload
 
 
 class PictureForm(Prompts, forms.Form):
-    """A picture and its description."""
-
     prompts = {"file": _("Choose a picture."), "description": _("Describe the picture.")}
 
     file = forms.FileField()

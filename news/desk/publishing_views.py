@@ -33,17 +33,14 @@ def publish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 
 
 def publish_old_news_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
-    """Ask for the real date of old news, and publish it on POST."""
     return post_admin.step_view(request, pk, PublishOldNews)
 
 
 def unpublish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    """Show the confirmation page for unpublishing the posts, and unpublish them on POST."""
     return post_admin.run_step(request, UnpublishStep(submitted_data(request), _selected_posts(request)))
 
 
 def redirect_to_step(url_name: str, posts: Iterable[Post]) -> HttpResponse:
-    """Redirect to the confirmation page `url_name`, with the primary keys of the posts in the query string."""
     return redirect(reverse(url_name, query={"post": [post.pk for post in posts]}))
 
 
@@ -64,7 +61,6 @@ def _selected_posts(request: HttpRequest) -> PostQuerySet:
 
 
 def _send_test_emails(request: HttpRequest, posts: PostQuerySet) -> None:
-    """Email the logged-in user a test of each post's email in both languages, and show a success message."""
     user = logged_in_user_or_403(request)
     for post in posts:
         emails.send_test(post, user)

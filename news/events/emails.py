@@ -76,7 +76,6 @@ def update_unsent_confirmation_links(post: Post) -> None:
 
 
 def group_registrations_by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
-    """Group registrations by email address, leaving out those that have none."""
     found: dict[str, list[Registration]] = {}
     for row in rows:
         found.setdefault(row.email, []).append(row)
@@ -226,7 +225,6 @@ def describe_event_changes(before: Post, post: Post) -> list[str]:
 
 
 def _describe_online_link_change(before: Post, post: Post) -> str:
-    """Return a sentence that says whether the link for joining online was added, removed or changed."""
     if not before.online_url:
         return _("The link to join online is now available.")
     if not post.online_url:

@@ -93,11 +93,9 @@ class EventKind(PostKind):
     overview_template = "admin/news/event/overview.html"
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Return the event's state, figures, people and next actions for its overview."""
         return overview.overview_context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
-        """Return the event's time, venue and terms of registration, followed by the details of every post."""
         post = self.post
         who_may_come = _("Members only")
         if post.admits_guests:
@@ -152,7 +150,6 @@ class EventKind(PostKind):
         return message % {"title": post.title}
 
     def expects_people(self) -> bool:
-        """Return whether the event is still to come and people have registered for it."""
         return self.post.is_ahead and self.post.registrations.active().exists()
 
     # Public pages
@@ -187,7 +184,6 @@ class EventKind(PostKind):
         return require_not_none(self.post.starts_at)
 
     def calendar_entry(self) -> icalendar.Event:
-        """Return the event's entry for the public calendar, marked as confirmed or cancelled."""
         status = calendar.CANCELLED if self.post.cancelled_at else calendar.CONFIRMED
         return calendar.event_entry(self.post, status)
 

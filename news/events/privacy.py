@@ -61,7 +61,6 @@ def describe_erasure_of_user(user: User) -> list[str]:
 
 
 def describe_remaining_colleagues(post: Post, rows: list[Registration]) -> str:
-    """Return the sentence that says that these colleagues stay registered but get no more emails."""
     message = _(
         "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
         "%(names)s."

@@ -114,7 +114,6 @@ class RegistrationForm(Prompts, forms.Form):
         return names
 
     def clean_organisation(self) -> str:
-        """Return the organisation's name as one cleaned line of text."""
         return clean_line(self.cleaned_data["organisation"])
 
 

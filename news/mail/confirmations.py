@@ -32,7 +32,6 @@ STRICT_EMAILS_PER_CLIENT = 2
 
 
 def confirmation_mails() -> OutgoingMailQuerySet:
-    """Return all emails that ask to confirm a subscription or a registration."""
     return OutgoingMail.objects.filter(topic__in=[SUBSCRIPTION_TOPIC, REGISTRATION_TOPIC])
 
 

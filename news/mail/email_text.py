@@ -30,7 +30,6 @@ def simplify_html_for_email(html: str, page_url: str) -> str:
     """Reduce a post's sanitised HTML to what email clients show well. Relative links are resolved from `page_url`."""
 
     def with_absolute_link(_element: str, attribute: str, value: str) -> str:
-        """Return the value of an attribute, which is made absolute if it is a link's URL."""
         if attribute == "href":
             return urljoin(page_url, value)
         return value

@@ -51,7 +51,6 @@ class CallAnswer(models.Model):
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_answers_once")]
 
     def __str__(self) -> str:
-        """Return the name of the member that answered."""
         return self.member.name
 
     @property
@@ -73,5 +72,4 @@ class CallPartner(models.Model):
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_takes_part_once")]
 
     def __str__(self) -> str:
-        """Return the name of the member that took part."""
         return self.member.name

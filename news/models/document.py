@@ -46,7 +46,6 @@ class Document(KeptFile):
         ordering = ["pk"]
 
     def get_absolute_url(self) -> str:
-        """Return the URL that serves this attached file."""
         return reverse("news:file", args=[self.pk])
 
     @property

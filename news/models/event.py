@@ -68,12 +68,10 @@ class EventDetails(models.Model):
 
     @property
     def has_begun(self) -> bool:
-        """Return whether the event's start time has passed. A post without one has not begun."""
         return self.starts_at is not None and self.starts_at <= timezone.now()
 
     @property
     def is_over(self) -> bool:
-        """Return whether the event's end time has passed. A post without one is not over."""
         return self.ends_at is not None and self.ends_at <= timezone.now()
 
     @property

@@ -150,7 +150,6 @@ class Post(EventDetails, CallDetails, PageDetails):
         super().save(*args, **kwargs)
 
     def get_absolute_url(self) -> str:
-        """Return the URL of the post's page, which depends on the kind of post."""
         return reverse(self.kind.url_name, args=[self.slug])
 
     @property
@@ -228,7 +227,6 @@ class Post(EventDetails, CallDetails, PageDetails):
 
     @property
     def is_scheduled(self) -> bool:
-        """Return whether the post is set to be published at a future time. A draft is not."""
         return self.status != self.Status.DRAFT and self.published_at > timezone.now()
 
     @property
@@ -344,7 +342,6 @@ class Picture(models.Model):
         ordering = ["-created_at", "-pk"]
 
     def __str__(self) -> str:
-        """Return the picture's Lithuanian description."""
         return self.alt_lt
 
     @property

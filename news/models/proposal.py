@@ -32,7 +32,6 @@ class ProposalQuerySet(models.QuerySet["Proposal"]):
         return self.waiting().filter(member__status=Member.Status.ACTIVE)
 
     def returned(self) -> "ProposalQuerySet":
-        """Return the proposals that the coordinator has returned to their authors."""
         return self.exclude(returned_at=None)
 
 
@@ -100,7 +99,6 @@ class Proposal(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the title."""
         return self.title
 
     @property

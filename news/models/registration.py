@@ -24,7 +24,6 @@ class RegistrationQuerySet(models.QuerySet["Registration"]):
         return self.filter(status=Registration.State.COMING)
 
     def waiting(self) -> "RegistrationQuerySet":
-        """Return the registrations on the waiting list."""
         return self.filter(status=Registration.State.WAITING)
 
     def participants(self) -> "RegistrationQuerySet":
@@ -106,7 +105,6 @@ class Registration(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the person's name, or "Name erased" if their data has been erased."""
         return self.name or gettext("Name erased")
 
     @property

@@ -35,7 +35,6 @@ class PageKind(PostKind):
 
     @classmethod
     def help_texts(cls, post: "Post") -> dict[str, str]:
-        """Return the hints of a page's form."""
         return {
             "summary_lt": gettext("Optional. Shown below the title and in search results."),
             "members_only": gettext("Only members’ representatives see the page and the link to it, after logging in."),
@@ -46,7 +45,6 @@ class PageKind(PostKind):
 
     @classmethod
     def form_rows(cls) -> Sequence[str | tuple[str, str]]:
-        """Put the short title and the position of the link side by side."""
         return ("is_page", "linked_from", ("short_title_lt", "position"))
 
     # The rest of the desk
@@ -56,7 +54,6 @@ class PageKind(PostKind):
     overview_template = "admin/news/page/overview.html"
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
-        """Return who reads the page, and where and how the site links to it."""
         post = self.post
         # The overview leaves out empty values, and would take the number 0 for one.
         position = ""
@@ -82,7 +79,6 @@ class PageKind(PostKind):
     )
 
     def publishing_notes(self) -> list[str]:
-        """Return the publishing page's notes on who will see the page, and how they will find it."""
         post = self.post
         readers = gettext("Everyone sees the page at %(address)s, and the search finds it.")
         if post.members_only:
@@ -104,7 +100,6 @@ class PageKind(PostKind):
     template = "news/pages/detail.html"
 
     def text_html(self) -> str:
-        """Return the page's text with its logos marked."""
         return add_css_class_to_logos(self.post.html)
 
     def linked_data(self) -> list[dict[str, object]]:

@@ -16,7 +16,6 @@ def add_css_class_to_logos(html: str) -> str:
 
 
 def _add_css_class_if_logo(image: re.Match[str]) -> str:
-    """Return the `img` tag, with the class if it shows a logo."""
     attributes = image[0].removeprefix("<img ")
     size = PICTURE.search(attributes)
     is_strip = size is not None and int(size[1]) >= STRIP_RATIO * int(size[2])

@@ -39,7 +39,6 @@ def describe_affected_proposals(loss: AccessLoss) -> list[str]:
 
 
 def describe_events_left_published(loss: AccessLoss) -> list[str]:
-    """Return the sentence that says that a leaving member's coming events stay published, if it proposed any."""
     if not loss.member_leaves:
         return []
     count = Post.objects.live().upcoming().filter(member=loss.member, is_from_member=True).count()
@@ -54,7 +53,6 @@ def describe_events_left_published(loss: AccessLoss) -> list[str]:
 
 
 def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
-    """Return the sentence that says that these proposals of one person are deleted, or no sentence without any."""
     count = proposals.count()
     if not count:
         return []

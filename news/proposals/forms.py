@@ -215,7 +215,6 @@ class ProposalForm(EditForm):
             field.required = False
 
     def clean_member(self) -> Member:
-        """Return the chosen member, or the author's only one."""
         return self.cleaned_data["member"] or self.members[0]
 
     def clean_body(self) -> str:
@@ -293,7 +292,6 @@ class ProposalForm(EditForm):
         return faults
 
     def _check_picture(self) -> None:
-        """Check that a picture has a description, and that a description has a picture."""
         if "picture_file" in self.errors or "picture_description" in self.errors:
             return
         has_picture = self._chosen_picture() is not None
@@ -304,7 +302,6 @@ class ProposalForm(EditForm):
             self.add_error("picture_file", gettext("Choose a picture. If you need none, delete its description."))
 
     def _chosen_picture(self) -> Picture | None:
-        """Return the uploaded picture, or else the stored one unless the author removes it."""
         if self.cleaned_data["picture_file"]:
             return self.cleaned_data["picture_file"]
         if self.cleaned_data["remove_picture"]:

@@ -20,7 +20,6 @@ from news.proposals.discarding import delete_proposals
 
 
 def _describe_posts_after_erasure(user: User) -> list[str]:
-    """Return the sentence that says what remains of the user's accepted proposals after an erasure, or no sentence."""
     if not Post.objects.filter(author=user).exists():
         return []
     return [
@@ -48,7 +47,6 @@ def _old_posts_with_author(period: timedelta) -> PostQuerySet:
 
 
 def _count_old_proposals_and_authors(period: timedelta) -> int:
-    """Return how many proposals and authors of posts are older than the period."""
     return _old_proposals(period).count() + _old_posts_with_author(period).count()
 
 

@@ -41,7 +41,6 @@ def members_at_limit(members: QuerySet[Member]) -> QuerySet[Member]:
 
 
 def limit_message(member: Member) -> str:
-    """Return the text that explains why no further proposal can be sent for the member."""
     message = ngettext(
         "“%(member)s” already has %(count)d proposal waiting for the coordinator. You can send another when one has"
         " been published, returned or withdrawn.",

@@ -66,7 +66,6 @@ def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 
 def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
-    """Ask whether to withdraw the user's proposal, and on POST delete it."""
     author = logged_in_user_or_403(request)
     if not has_member_access(author):
         return render_members_only_403(request)
@@ -81,14 +80,12 @@ def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def _find_proposal_or_none(proposals: ProposalQuerySet, pk: int | None) -> Proposal | None:
-    """Return the proposal that the URL names, or None if it names none or one that is not among `proposals`."""
     if pk is None:
         return None
     return proposals.filter(pk=pk).first()
 
 
 def _new_proposal(author: User) -> Proposal:
-    """Return an unsaved proposal in the language of the page."""
     return Proposal(author=author, language=current_language())
 
 

@@ -30,7 +30,6 @@ class CallStep(Step[Post]):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return an error message unless the post is a published call for partners, or else an empty string."""
         if record.is_hidden or not record.is_call:
             return gettext("This post is not a published partner search.")
         return ""
@@ -58,7 +57,6 @@ class ChangeDeadline(CallStep):
 
     @classmethod
     def title_for(cls, record: Post) -> str:
-        """Return a title that says whether the step can close the call or only open it again."""
         if record.takes_answers:
             return str(cls.title)
         return gettext("Open the partner search again")
@@ -79,14 +77,12 @@ class ChangeDeadline(CallStep):
         return day
 
     def preview(self) -> Preview:
-        """Say what another last day does, and what closing does if the call is open."""
         sentences = [_("Members can answer until the end of the last day. Nobody is emailed about the change.")]
         if self.record.takes_answers:
             sentences.append(_("If you close it now, the answers stay, and unsent invitations are cancelled."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Close the call or save its new last day, and return the success message."""
         day = self.cleaned_data["answer_by"]
         if day is None:
             close_call(self.record)
@@ -140,7 +136,6 @@ class RecordOutcome(CallStep):
 
     @classmethod
     def title_for(cls, record: Post) -> str:
-        """Return a title that says whether the outcome is recorded for the first time."""
         if record.outcome:
             return gettext("Edit the outcome")
         return str(cls.title)
@@ -167,7 +162,6 @@ class RecordOutcome(CallStep):
         return self.record.takes_answers and not self.record.outcome
 
     def preview(self) -> Preview:
-        """Say who reads the outcome, where it is counted, and whether the call closes."""
         sentences = [
             _("Members read the text on the partner search’s page. Nobody is emailed."),
             _("The yearly report lists a joint project and its members in the year of the outcome."),
@@ -177,7 +171,6 @@ class RecordOutcome(CallStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Save the outcome and its members, and return the success message."""
         data = self.cleaned_data
         save_call(
             self.record,

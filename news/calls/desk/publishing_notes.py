@@ -40,5 +40,4 @@ def describe_call_for_publishing(post: Post) -> list[str]:
 
 
 def _truncated_member_list(members: Iterable[Member]) -> str:
-    """Return the members' names separated by commas, truncated to 600 characters."""
     return shorten(", ".join(member.name for member in members), 600)

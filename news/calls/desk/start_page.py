@@ -41,7 +41,6 @@ def _answered_calls_without_outcome() -> QuerySet:
 
 
 def _format_answer_count(count: int) -> str:
-    """Return the number of answers in words."""
     if not count:
         return gettext("no answers yet")
     return ngettext("%(count)d answer", "%(count)d answers", count) % {"count": count}

@@ -44,7 +44,6 @@ class AddAnswer(CallStep):
         field.queryset = members
 
     def preview(self) -> Preview:
-        """Explain on the confirmation page who will see the answer, and that nobody is emailed."""
         sentences = [_("The member’s representatives see the answer; other members do not. Nobody is emailed.")]
         if self.record.acting_author():
             sentences.append(
@@ -53,7 +52,6 @@ class AddAnswer(CallStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Save the answer that the coordinator entered for the chosen member, and return the success message."""
         save_answer(self.record, self.cleaned_data["member"], self.cleaned_data["text"])
         return gettext("Saved.")
 
@@ -73,12 +71,10 @@ class RemoveAnswer(Step[Post]):
         return found
 
     def preview(self) -> Preview:
-        """Warn on the confirmation page that the member's answer will be deleted for good."""
         message = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
         return Preview([message % {"name": self.selected_answer()}])
 
     def take(self, by: User) -> str:
-        """Delete the member's answer to the call without emailing anybody, and return the success message."""
         self.selected_answer().delete()
         return gettext("The answer has been removed.")
 

@@ -32,7 +32,6 @@ def call_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
 
 
 def mistyped_year_error(day: date) -> str:
-    """Return an error message if the year of a call's last day is probably mistyped, or else an empty string."""
     if abs(day.year - timezone.localdate().year) > 10:
         return _("Check the year: it is more than ten years from now.")
     return ""

@@ -22,7 +22,6 @@ def _answers_workbook(post: Post) -> bytes:
 
 
 def download_answers(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
-    """Download the answers to a call as an XLSX file."""
     post = post_admin.get_editable_or_404(request, pk)
     if not post.is_call:
         raise Http404

@@ -38,7 +38,6 @@ class CorrectionForm(EditForm):
         labels = {"organisation": _("A guest’s organisation")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Require the name, and offer the active members and the registration's present member as choices."""
         super().__init__(*args, **kwargs)
         # An erased registration is read-only, so its form has no fields.
         if self.fields.keys() >= {"name", "member"}:
@@ -47,7 +46,6 @@ class CorrectionForm(EditForm):
             member_field.queryset = Member.with_mistakes.filter(Q(status="active") | Q(pk=self.instance.member_id))
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a correction that would put the same person on the list twice."""
         typed = super().clean()
         if self.errors:
             return typed
@@ -90,17 +88,14 @@ class RegistrationAdmin(DeskAdmin):
 
     @admin.display(description=_("first and last name"))
     def person(self, row: Registration) -> str:
-        """Return the registered person's name for the list column."""
         return str(row)
 
     @admin.display(description=_("organisation"))
     def comes_from(self, row: Registration) -> str:
-        """Return the registered person's organisation for the list column."""
         return row.comes_from
 
     @admin.display(description=_("day"), ordering="post__starts_at")
     def day(self, row: Registration) -> str:
-        """Return the event's start date for the list column, or an empty string if it has none."""
         if row.post.starts_at is None:
             return ""
         return short_date(timezone.localdate(row.post.starts_at))
@@ -117,6 +112,5 @@ class RegistrationAdmin(DeskAdmin):
         self.log_done(request, obj.post, gettext_noop("A registration was corrected."))
 
     def response_change(self, request: HttpRequest, obj: Registration) -> HttpResponse:
-        """Confirm that the registration was saved, and redirect to its event's overview."""
         self.message_user(request, gettext("Saved."))
         return redirect("admin:news_post_overview", obj.post_id)

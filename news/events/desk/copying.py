@@ -43,7 +43,6 @@ def same_weekday_next_month(start: datetime) -> datetime:
 
 
 def _first_of_next_month(day: date) -> date:
-    """Return the first day of the month after the one that contains `day`."""
     _weekday, length = monthrange(day.year, day.month)
     return day.replace(day=length) + timedelta(days=1)
 
@@ -107,7 +106,6 @@ class CopyEvent(Step[Post]):
     copy: Post
 
     def __init__(self, *args: Any, record: Post, **kwargs: Any) -> None:
-        """Propose next month's date, and offer the event's files and its waiting list if it has any."""
         super().__init__(*args, record=record, **kwargs)
         if record.starts_at:
             self.initial["starts_at"] = same_weekday_next_month(record.starts_at)
@@ -135,13 +133,11 @@ class CopyEvent(Step[Post]):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return an error message if the post is not an event, or else an empty string."""
         if not record.is_event:
             return gettext("Only an event can be copied.")
         return ""
 
     def clean_starts_at(self) -> datetime:
-        """Return the start of the new event. Raise ValidationError if it has passed or its year looks mistyped."""
         start: datetime = self.cleaned_data["starts_at"]
         if is_implausibly_distant(start):
             raise forms.ValidationError(gettext("Check the year: it is more than ten years from now."))
@@ -150,7 +146,6 @@ class CopyEvent(Step[Post]):
         return start
 
     def preview(self) -> Preview:
-        """Describe what the copy gets from the event."""
         event = self.record
         sentences = [
             gettext("The copy is a draft with the same texts, pictures, venue and places, and without participants."),

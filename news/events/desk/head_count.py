@@ -30,13 +30,11 @@ class EnterHeadCount(EventStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Start with the stored number."""
         super().__init__(*args, **kwargs)
         self.initial["head_count"] = self.record.head_count
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Refuse a post that is not a published event which has taken place."""
         if obstacle := super().obstacle(record):
             return obstacle
         if not record.is_over:
@@ -48,14 +46,12 @@ class EnterHeadCount(EventStep):
         return str(self.record.head_count)
 
     def why_stale(self) -> str:
-        """Name the number that has been saved since the page was opened."""
         if self.record.head_count is None:
             return super().why_stale()
         message = gettext("The number %(count)d has been saved in the meantime. Save again to replace it.")
         return message % {"count": self.record.head_count}
 
     def clean_head_count(self) -> int | None:
-        """Refuse a number below that of the people who are marked as present."""
         count: int | None = self.cleaned_data["head_count"]
         present = door.count_attendance(self.record).present
         if count is not None and count < present:
@@ -64,7 +60,6 @@ class EnterHeadCount(EventStep):
         return count
 
     def preview(self) -> Preview:
-        """Say what the number counts for, and what it does not."""
         return Preview(
             [
                 gettext("The yearly report counts this many participants. Nobody is emailed."),

@@ -127,13 +127,11 @@ def _format_day_and_hours(post: Post) -> str:
 
 
 def _email_attendees_action(post: Post) -> Action:
-    """Return the action that writes to the people who attended."""
     url = reverse("admin:news_post_write", args=[post.pk], query={"group": "attended"})
     return Action(gettext("Send slides to those who came"), url, "mail")
 
 
 def _head_count_action(post: Post) -> Action:
-    """Return the action that records how many people came."""
     label = gettext("Enter the head count")
     if post.head_count:
         label = gettext("Change the head count")
@@ -141,7 +139,6 @@ def _head_count_action(post: Post) -> Action:
 
 
 def _has_written_to_attendees(post: Post) -> bool:
-    """Return whether an email has been sent to the group of those who attended."""
     return mailings_to_respondents(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
 
 

@@ -44,7 +44,6 @@ def _midnight(days_ahead: int = 0) -> datetime:
 
 
 def _published_uncancelled_events() -> QuerySet[Post]:
-    """Return the published events that have not been cancelled."""
     return Post.objects.live().filter(is_event=True, cancelled_at=None)
 
 
@@ -54,7 +53,6 @@ def todays_events() -> QuerySet[Post]:
 
 
 def _events_after_today() -> QuerySet[Post]:
-    """Return the events that start after today."""
     return _published_uncancelled_events().filter(starts_at__gte=_midnight(days_ahead=1))
 
 
@@ -65,7 +63,6 @@ def just_ended_events() -> QuerySet[Post]:
 
 
 def search_registrations(query: str) -> QuerySet:
-    """Return the registrations whose name or email address contains `query`."""
     registrations = Registration.objects.alias(bare_name=normalised_text_expression("name"))
     return registrations.filter(
         Q(bare_name__contains=normalised_text_expression(Value(query))) | Q(email__icontains=query)
@@ -87,7 +84,6 @@ def _missing_online_link_reminder(row: Row) -> str:
 
 
 def _describe_places_taken(row: Row) -> str:
-    """Say how many places are taken, or how many people wait for one."""
     if row.details["waiting"]:
         return gettext("full, %(waiting)d waiting") % row.details
     if row.details["places"]:
@@ -96,7 +92,6 @@ def _describe_places_taken(row: Row) -> str:
 
 
 def _describe_todays_event(row: Row) -> str:
-    """Say when and where the event is, and how many people have arrived."""
     arrived = gettext("%(present)d of %(participants)d arrived") % row.details
     return join_with_dots(_format_event_start(row), row.details["venue"], arrived, _missing_online_link_reminder(row))
 

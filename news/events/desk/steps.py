@@ -58,7 +58,6 @@ class EventStep(Step[Post]):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return an error message if the post is not a published event or was cancelled, or else an empty string."""
         if record.is_hidden or not record.is_event:
             return gettext("This post is not a published event.")
         if record.cancelled_at:
@@ -172,7 +171,6 @@ class RegistrationStep(EventStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return an error message if the event is unpublished, cancelled or has started, or else an empty string."""
         if reason := super().obstacle(record):
             return reason
         if not record.is_ahead:
@@ -202,7 +200,6 @@ class GivePlace(RegistrationStep):
     title = _("Give an extra place")
 
     def preview(self) -> Preview:
-        """Say on the confirmation page that the event gets an extra place, who gets it and who is emailed."""
         row = self.selected_registration(registering.eligible_waiting_list(self.record))
         sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
         return Preview([sentence, *describe_unreachable_people([row])], registration_recipients([row]))
@@ -219,7 +216,6 @@ class CancelRegistration(RegistrationStep):
     is_final = True
 
     def preview(self) -> Preview:
-        """Say on the confirmation page whose registration is cancelled, who gets the place and who is emailed."""
         row = self.selected_registration(self.record.registrations.active())
         sentence = gettext("%(name)s will be removed from the list.") % {"name": row}
         return Preview([sentence, *self.describe_who_gets_place(row)], registration_recipients([row]))
@@ -243,7 +239,6 @@ class EraseRegistration(RegistrationStep):
         return ""
 
     def preview(self) -> Preview:
-        """Warn on the confirmation page that the erasure is final, and say who gets the freed place."""
         row = self.selected_registration(self.record.registrations.exclude(name=""))
         message = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
         counted = gettext("Somebody who was present is still counted; anybody else leaves the list and gets no email.")
@@ -274,7 +269,6 @@ class CancelEvent(EventStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return an error message if the event is unpublished, already cancelled or over, or else an empty string."""
         if reason := super().obstacle(record):
             return reason
         if record.is_over:
@@ -282,7 +276,6 @@ class CancelEvent(EventStep):
         return ""
 
     def preview(self) -> Preview:
-        """Warn that cancelling the event is final, and list the registered people who will and will not be emailed."""
         sentences = [
             _("The event’s page and the calendar will say that it is cancelled. This cannot be undone."),
             _("To postpone it instead, change its time: the registrations stay."),

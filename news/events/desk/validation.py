@@ -69,7 +69,6 @@ def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]
 
 
 def is_implausibly_distant(day: date) -> bool:
-    """Return whether the day is over ten years in the past or the future."""
     return abs(day.year - timezone.localdate().year) > 10
 
 
@@ -87,7 +86,6 @@ def _dates_before_publication_errors(typed: dict[str, Any], stored: Post) -> dic
 
 
 def before_publication_message(post: Post) -> str:
-    """Return the error message for a date that is earlier than the post's scheduled publication."""
     message = _(
         "The post is scheduled for %(time)s, after this date. Choose a later date, or publish the post earlier."
     )

@@ -34,7 +34,6 @@ def _attendance_json_data(post: Post, counts: door.AttendanceCounts) -> dict[str
 
 
 def _get_event_or_404(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> Post:
-    """Return the post with this primary key if the user may edit it. Raise Http404 if it is not an event."""
     post: Post = post_admin.get_editable_or_404(request, pk)
     if not post.is_event:
         raise Http404

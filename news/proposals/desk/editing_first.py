@@ -26,7 +26,6 @@ class ProposedPostForm(PostForm):
     proposal: ClassVar[Proposal | None] = None
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Fill the form from the proposal. Its member is shown, but cannot be changed."""
         if self.proposal and not self.why_cannot_save():
             kwargs["instance"] = accepting.build_draft_post(self.proposal)
         super().__init__(*args, **kwargs)
@@ -60,7 +59,6 @@ class ProposedPostForm(PostForm):
 
 
 def form_class_for_proposal(request: HttpRequest) -> type[ProposedPostForm]:
-    """Return a form class that knows the proposal which the URL names."""
     proposal = accepting.find_proposal(requested_proposal_pk(request))
     return type("ProposedPostForm", (ProposedPostForm,), {"proposal": proposal})
 

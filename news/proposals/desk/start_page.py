@@ -10,7 +10,6 @@ from news.proposals.emails import posts_with_unnotified_author
 
 
 def _describe_waiting_proposal(row: Row) -> str:
-    """Say which member proposes which kind of post, and since when it waits."""
     return join_with_dots(row.details["member"], Proposal.Kind(row.details["kind"]).label, row.age)
 
 

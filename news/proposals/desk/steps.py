@@ -48,7 +48,6 @@ class PublishProposal(PublishingStep[Proposal]):
         return accepting.proposal_content_hash(self.record)
 
     def obstacles(self) -> list[str]:
-        """Return why the proposal cannot be published as it is, and what to do about it."""
         if self.why_not_acceptable:
             return [self.why_not_acceptable]
         if self.post.is_event and self.post.has_begun:
@@ -85,7 +84,6 @@ class PublishProposal(PublishingStep[Proposal]):
         return reverse("admin:index")
 
     def success_url(self) -> str:
-        """Return the URL of the new post's overview."""
         return Subject(Post, self.post.pk).url
 
 
@@ -128,7 +126,6 @@ class ReturnProposal(Step[Proposal]):
         return Preview(sentences, letters=mail.letters)
 
     def take(self, by: User) -> str:
-        """Store the note, mark the proposal as returned, and email its author."""
         proposal = self.record
         proposal.note = self.cleaned_data["note"]
         proposal.returned_at = timezone.now()
@@ -140,9 +137,7 @@ class ReturnProposal(Step[Proposal]):
         return gettext("Returned to its author: “%(title)s”.") % {"title": proposal.title}
 
     def back_url(self) -> str:
-        """Return the URL of the page that shows the proposal."""
         return reverse("admin:news_post_proposal", args=[self.record.pk])
 
     def success_url(self) -> str:
-        """Return the URL of the start page."""
         return reverse("admin:index")

@@ -23,7 +23,6 @@ def review_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpRes
 
 
 def return_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
-    """Ask for the note to the author. On POST, return the proposal with it."""
     proposal = find_proposal(pk, lock=request.method == "POST")
     if proposal is None:
         return _redirect_from_missing_proposal(request)
@@ -44,6 +43,5 @@ def count_waiting_proposals(request: HttpRequest) -> int:
 
 
 def _redirect_from_missing_proposal(request: HttpRequest) -> HttpResponse:
-    """Redirect to the start page, with a message that the proposal no longer exists."""
     messages.warning(request, GONE)
     return redirect("admin:index")
