@@ -14,7 +14,6 @@ class PinnedPackages(MetadataHookInterface):
     """Takes the package's dependencies from the requirements files, leaving out pip and setuptools."""
 
     def update(self, metadata: dict[str, Any]) -> None:
-        """Set the package's dependencies to the lines of the requirements files, except for pip and setuptools."""
         files = (Path(self.root, name) for name in ("requirements.txt", "requirements-servers.txt"))
         lines = (line for file in files for line in file.read_text().splitlines())
         metadata["dependencies"] = [line for line in lines if re.match(r"(?!pip=|setuptools=)\w", line)]
@@ -24,6 +23,5 @@ class Catalogues(BuildHookInterface[Any]):
     """Compiles the translations before the package is built."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Compile the translations (.po files) before the package is built."""
         catalogues = Path(self.root, "cluster_portal", "locale").glob("*/LC_MESSAGES/*.po")
         subprocess.run([sys.executable, Path(self.root, "deploy", "catalogues.py"), *catalogues], check=True)

@@ -22,7 +22,6 @@ class PortalWorker(ThreadWorker):
     """A threaded worker with separate threads for health checks, so that they never queue behind slow pages."""
 
     def init_process(self) -> None:
-        """Create a separate thread pool for health checks, and then start the gunicorn worker."""
         self.health_check_pool = ThreadPoolExecutor(max_workers=2)
         super().init_process()
 
@@ -54,7 +53,6 @@ def when_ready(_server: Arbiter) -> None:
 
 
 def on_exit(_server: Arbiter) -> None:
-    """Delete the folder of metrics files when gunicorn shuts down."""
     shutil.rmtree(os.environ["PROMETHEUS_MULTIPROC_DIR"], ignore_errors=True)
 
 

@@ -20,7 +20,6 @@ STDIN = 0
 
 
 def main() -> None:
-    """Run the `portal` command with the arguments of this process."""
     run_and_exit_on_refusal(lambda: dispatch(sys.argv[1:]))
 
 
@@ -49,7 +48,6 @@ def dispatch(arguments: list[str]) -> None:
 
 
 def procfile_command(process: str) -> str:
-    """Return the shell command that the Procfile gives for the process."""
     procfile = (RELEASE / "Procfile").read_text()
     lines = dict(line.split(": ", 1) for line in procfile.splitlines() if not line.startswith("#"))
     if process not in lines:
@@ -104,7 +102,6 @@ def leave_terminal(user: str) -> None:
 
 
 def is_in_foreground() -> bool:
-    """Return whether this process is in the foreground of the terminal on standard input."""
     try:
         return os.tcgetpgrp(STDIN) == os.getpgrp()
     except OSError:

@@ -66,7 +66,6 @@ Nothing is changed where a check fails, and nothing that is there already is ove
 
 
 def main() -> None:
-    """Parse the command line and run the installation."""
     parser = ArgumentParser(
         "deploy/install",
         description="Installs the portal on this server (Debian 12 or 13) and prints the coordinator's way in.",
@@ -167,7 +166,6 @@ def _has_cluster() -> bool:
 
 
 def install_packages(*, with_certbot: bool) -> None:
-    """Install the required Debian packages if any is missing, and start PostgreSQL, Redis and nginx."""
     names = list(PACKAGES)
     if with_certbot:
         names.append("certbot")

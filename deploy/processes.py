@@ -32,14 +32,12 @@ def copy_atomically(source: str, target: str) -> None:
 
 
 def copy_units() -> None:
-    """Copy the current release's unit files to systemd's folder and reload systemd."""
     shutil.copytree(CURRENT / "deploy/systemd", UNITS, dirs_exist_ok=True, copy_function=copy_atomically)
     copy_atomically(str(UNITS / "portal-web.service"), str(UNITS / f"{INTERIM}.service"))
     run("systemctl", "daemon-reload")
 
 
 def install_units() -> None:
-    """Install the systemd units, start them and enable them at boot."""
     copy_units()
     run("systemctl", "enable", "--now", SOCKET, WEB, *WORK, "portal-backup.timer")
 

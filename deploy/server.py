@@ -43,7 +43,6 @@ def run_and_exit_on_refusal(main: Callable[[], None]) -> None:
 
 
 def say(text: str) -> None:
-    """Print a progress message immediately."""
     print(text, flush=True)
 
 
@@ -67,12 +66,10 @@ def symlink_atomically(place: Path, target: Path) -> None:
 
 
 def has_systemd() -> bool:
-    """Return whether this machine was booted with systemd."""
     return Path("/run/systemd/system").exists()
 
 
 def must_be_root(what: str) -> None:
-    """Raise Refusal unless this process runs as root. The message suggests running `what` with sudo."""
     if os.geteuid():
         raise Refusal(f"Only root may do this: sudo {what}")
 

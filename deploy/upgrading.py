@@ -255,7 +255,6 @@ def _read_rollback_plan(file: Path) -> RollbackPlan:
 
 
 def is_encrypted(backup: str) -> bool:
-    """Return whether the backup at this path is encrypted with `age`."""
     return backup.endswith(".age")
 
 

@@ -50,7 +50,6 @@ def respond_503_when_busy(view: Callable[..., HttpResponseBase]) -> Callable[...
 
     @wraps(view)
     def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Call the view, and respond with the 503 "busy" page if it raises `Busy`."""
         try:
             return view(request, *args, **kwargs)
         except Busy:

@@ -56,7 +56,6 @@ def year_until_now(year: int) -> None:
 
 
 def day_until_now(day: date) -> None:
-    """Validate that a date is between 1900 and today."""
     if day.year < FIRST_YEAR or day > timezone.localdate():
         raise ValidationError(_("Enter a date between 1900 and today."), "day")
 

@@ -106,7 +106,6 @@ NOWHERE = {
 
 
 def missing_variables(environ: Mapping[str, str]) -> list[str]:
-    """Return the names of the required variables that are unset or empty."""
     if environ.get("DEBUG", "").lower() in ON:
         required = ["DATABASE_URL", "REDIS_URL"]
     else:

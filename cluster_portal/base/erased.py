@@ -12,5 +12,4 @@ def placeholder_email_address(number: int) -> str:
 
 
 def is_erased_address(address: str) -> bool:
-    """Return whether the email address is a placeholder for an erased one."""
     return address.endswith(f"@{DOMAIN}")

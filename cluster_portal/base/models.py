@@ -9,7 +9,6 @@ class CacheEntry(models.Model):
     expires = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
-        """Return the cache key."""
         return self.cache_key
 
 
@@ -21,7 +20,6 @@ class Limit(models.Model):
     ends = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
-        """Return the number of counted events and the end of the time window."""
         return f"{self.count} until {self.ends}"
 
 
@@ -35,7 +33,6 @@ class UnsentForm(models.Model):
     kept_at = models.DateTimeField(auto_now_add=True, db_index=True)
 
     def __str__(self) -> str:
-        """Return the URL path to which the form was posted."""
         return self.path
 
 
@@ -47,7 +44,6 @@ class ChosenFile(models.Model):
     kept_at = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
-        """Return "chosen at" and the time when the upload was stored."""
         return f"chosen at {self.kept_at}"
 
 
@@ -58,7 +54,6 @@ class RestoredCopy(models.Model):
     is_drill = models.BooleanField()
 
     def __str__(self) -> str:
-        """Return "from the backup of" and the time of that backup."""
         return f"from the backup of {self.backed_up_at}"
 
 
@@ -69,5 +64,4 @@ class NumberFloor(models.Model):
     number = models.PositiveIntegerField()
 
     def __str__(self) -> str:
-        """Return the series and the number after which it continues."""
         return f"{self.series} after {self.number}"

@@ -119,7 +119,6 @@ class EuroField(PlainInMigrations, models.DecimalField):
         return euros(value)
 
     def formfield(self, *args: Any, **kwargs: Any) -> forms.Field | None:
-        """Return an `AmountField`."""
         return super().formfield(*args, **{"form_class": AmountField, **kwargs})
 
 

@@ -45,7 +45,6 @@ def _hyphenate_adjacent_numbers(text: str) -> str:
 
 
 def numbered_slug_candidates(base: str) -> Iterator[str]:
-    """Yield `base`, then `base` with the suffixes "-2", "-3" and so on without end."""
     yield base
     for number in count(2):
         yield f"{base}-{number}"

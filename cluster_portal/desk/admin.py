@@ -54,7 +54,6 @@ def parse_pk(model: type[models.Model], text: str) -> Any:
 
 
 def desk_admin_for(model: type[models.Model]) -> "DeskAdmin":
-    """Return the `DeskAdmin` that is registered for the model."""
     model_admin = admin.site.get_model_admin(model)
     if not isinstance(model_admin, DeskAdmin):
         raise TypeError(f"The admin of {model.__name__} must be a DeskAdmin.")
@@ -90,7 +89,6 @@ class RecordChoiceField(forms.ModelChoiceField):
     """A choice field that labels each record with `DeskAdmin.label`."""
 
     def label_from_instance(self, obj: models.Model) -> str:
-        """Return the label that the record's model admin gives it."""
         return desk_admin_for(type(obj)).label(obj)
 
 
@@ -221,7 +219,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return {}
 
     def saved_filters(self, request: HttpRequest) -> list[SavedFilter]:
-        """Return the filters that staff have saved for this list."""
         return list(SavedFilter.objects.filter(page=self.opts.label_lower))
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
@@ -270,7 +267,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return models.Q()
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        """Return the records that the user may see."""
         return super().get_queryset(request).exclude(self.hidden_from(request.user))
 
     def label(self, record: Any) -> str:
@@ -286,7 +282,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show or save the record's change form. On GET, add its change history to the context."""
         context = {}
         if request.method == "GET":
             record = self.get_object(request, unquote(object_id))
@@ -345,7 +340,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
         class RowForm(self.form):  # type: ignore[name-defined]
             def __init__(self, *args: Any, **kwargs: Any) -> None:
-                """Give each input of the list row an `aria-label` that names its field and its record."""
                 super().__init__(*args, **kwargs)
                 for field in self.fields.values():
                     field.widget.attrs["aria-label"] = f"{field.label}: {self.instance}"
@@ -413,7 +407,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         raise Http404
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
-        """Show the page that confirms a deletion or, on POST, lock the record and delete it."""
         if request.method == "POST":
             self.lock(object_id)
         return super().delete_view(request, object_id, extra_context)
@@ -523,7 +516,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return record
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
-        """Redirect to the audit log, filtered to this record."""
         return redirect(Subject(self.model, object_id).log_url)
 
 
@@ -531,7 +523,6 @@ class StaffReads(DeskAdmin):
     """A read-only admin. Staff see all records, but cannot add, edit or delete them through a form."""
 
     def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """Forbid adding records, because this admin is read-only."""
         return False
 
     has_change_permission = has_add_permission

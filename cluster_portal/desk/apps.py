@@ -29,7 +29,6 @@ class DeskSiteConfig(SimpleAdminConfig):
     default_site = "cluster_portal.desk.site.CoordinatorSite"
 
     def ready(self) -> None:
-        """Replace the admin's icons for boolean values with ones whose alt text is translated."""
         # This module cannot be imported before the models are loaded.
         from django.contrib.admin.templatetags import admin_list
 

@@ -35,7 +35,6 @@ def staff_entry_checks_required(view: Callable[..., HttpResponseBase]) -> Callab
 
     @wraps(view)
     def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Return the response of a failed admin entrance check if the user is staff, and otherwise call the view."""
         if is_coordinator(request.user):
             response = run_entry_checks(request)
             if response:

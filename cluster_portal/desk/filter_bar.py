@@ -109,7 +109,6 @@ def _date_menu(changelist: ChangeList) -> FilterMenu | None:
 
 
 def _date_parameters(changelist: ChangeList) -> list[str]:
-    """Return the names of the query parameters for the year, the month and the day."""
     return [f"{changelist.date_hierarchy}__{part}" for part in ("year", "month", "day")]
 
 

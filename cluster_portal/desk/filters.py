@@ -46,7 +46,6 @@ class TextFilter(admin.SimpleListFilter):
 
     @property
     def entered_text(self) -> str:
-        """Return the cleaned and truncated text that the user entered."""
         return clean_line(self.value() or "")[:TEXT_LENGTH_MAX]
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
@@ -59,7 +58,6 @@ class TextFilter(admin.SimpleListFilter):
         return [(name, value) for name, values in self.request.GET.lists() if name not in left_out for value in values]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter the list by the entered text, using `filter_by_text`. Without a text, return it unchanged."""
         if not self.entered_text:
             return queryset
         return self.filter_by_text(queryset, self.entered_text)

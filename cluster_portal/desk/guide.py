@@ -67,7 +67,6 @@ class GuideTask:
 
 
 def read_guide_tasks(language: str) -> list[GuideTask]:
-    """Return the tasks of the guide in this language."""
     guide = name_body(FILES[language].read_text("utf-8"), settings.ADMITTING_BODY)
     _opening, *sections = guide.split("\n## ")
     return [GuideTask(**require_not_none(TASK.fullmatch(section)).groupdict()) for section in sections]

@@ -9,7 +9,6 @@ class AdminLanguageMiddleware(MiddlewareMixin):
     """Activate the logged-in user's language on the desk, whose URLs have no language prefix."""
 
     def process_request(self, request: HttpRequest) -> None:
-        """Activate the logged-in user's preferred language for URLs below /admin/."""
         if request.path_info.startswith("/admin/") and request.user.is_authenticated:
             translation.activate(request.user.language)
             request.LANGUAGE_CODE = request.user.language

@@ -18,7 +18,6 @@ class AboutQuerySet(models.QuerySet):
     """A queryset for a model that refers to any record through a generic foreign key."""
 
     def about(self, record: models.Model) -> Self:
-        """Return the notes or tasks that are attached to the record."""
         return self.filter(content_type=ContentType.objects.get_for_model(record), object_id=record.pk)
 
 
@@ -50,7 +49,6 @@ class Note(models.Model):
         constraints = [models.CheckConstraint(condition=~models.Q(text=""), name="note_has_text")]
 
     def __str__(self) -> str:
-        """Return the note's kind, such as "call" or "meeting", and its date."""
         return f"{self.get_kind_display()}, {short_date(self.day)}"
 
     @property
@@ -61,7 +59,6 @@ class Note(models.Model):
 
 class TaskQuerySet(AboutQuerySet):
     def open(self) -> Self:
-        """Return the tasks that are not done yet."""
         return self.filter(done_at=None)
 
 
@@ -101,12 +98,10 @@ class Task(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the task's text."""
         return self.text
 
     @property
     def is_overdue(self) -> bool:
-        """Return whether the task is not done and its due date has passed."""
         return self.done_at is None and self.due_on < timezone.localdate()
 
 
@@ -147,5 +142,4 @@ class SavedFilter(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the name under which the filter was saved."""
         return self.name

@@ -30,7 +30,6 @@ from cluster_portal.desk.rows import Row, Source
 
 
 def _record_page_url(record: models.Model | None) -> str:
-    """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).url
@@ -171,7 +170,6 @@ class AboutAdmin(DeskAdmin):
             self.log_done(request, obj.record or obj, self.removed)
 
     def response_add(self, request: HttpRequest, obj: Any, post_url_continue: str | None = None) -> HttpResponse:
-        """Confirm that the note or task was saved, and redirect to its record's timeline or to the start page."""
         messages.success(request, gettext("Saved."))
         if obj.record is None:
             return redirect("admin:index")
@@ -180,7 +178,6 @@ class AboutAdmin(DeskAdmin):
     response_change = response_add
 
     def response_delete(self, request: HttpRequest, obj_display: str, obj_id: Any) -> HttpResponse:
-        """Confirm that the note or task was removed, and redirect to the start page."""
         messages.success(request, gettext("Removed."))
         return redirect("admin:index")
 
@@ -198,7 +195,6 @@ class NoteAdmin(AboutAdmin):
     list_select_related = ["author"]
 
     def save_model(self, request: HttpRequest, obj: Note, form: forms.ModelForm, change: bool) -> None:
-        """Save the note. A new one gets the current user as its author."""
         if not change:
             obj.author_id = require_not_none(request.user.pk)
         super().save_model(request, obj, form, change)
@@ -215,12 +211,10 @@ class DoneFilter(admin.SimpleListFilter):
         return [("yes", pgettext_lazy("tasks", "done"))]
 
     def choices(self, changelist: Any) -> Any:
-        """Label the default choice "open" instead of "All"."""
         default, *others = super().choices(changelist)
         return [{**default, "display": _("open")}, *others]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
-        """Filter to the completed tasks if "done" is chosen, and otherwise to the open ones."""
         return queryset.filter(done_at__isnull=self.value() != "yes")
 
 
@@ -240,16 +234,13 @@ class TaskAdmin(AboutAdmin):
     search_help_text = _("Search by what is to be done")
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        """Return the tasks that the user may see, with the records that they concern prefetched."""
         return super().get_queryset(request).prefetch_related("record")
 
     @admin.display(description=_("about"))
     def record_link(self, task: Task) -> str:
-        """Return the name of the record that the task concerns, or a dash."""
         return str(task.record or "–")
 
     def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
-        """Prefill a new task with the current user as its assignee and a due date one week from today."""
         return {
             **super().get_changeform_initial_data(request),
             "assignee": request.user.pk,
@@ -264,7 +255,6 @@ class TaskAdmin(AboutAdmin):
         return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URL that marks a task as done."""
         return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
 
     @method_decorator(require_POST)

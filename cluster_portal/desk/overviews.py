@@ -17,7 +17,6 @@ class OverviewChangeList(ChangeList):
     """A list whose rows link to their overviews."""
 
     def url_for_result(self, result: Model) -> str:
-        """Return the URL of the record's overview."""
         return Subject(self.model, result.pk).url
 
 
@@ -43,11 +42,9 @@ class AdminWithOverview(DeskAdmin, Generic[RecordT]):
         return [self.page("<int:pk>/", self.overview_view, "overview"), *super().get_urls()]
 
     def get_changelist(self, request: HttpRequest, **kwargs: object) -> type[ChangeList]:
-        """Link the rows of the list to their overviews."""
         return OverviewChangeList
 
     def response_post_save_change(self, request: HttpRequest, obj: RecordT) -> HttpResponseRedirect:
-        """Redirect to the overview of the saved record."""
         return HttpResponseRedirect(Subject(self.model, obj.pk).url)
 
     response_post_save_add = response_post_save_change

@@ -111,7 +111,6 @@ class Row:
 
     @property
     def url(self) -> str:
-        """Return the URL of the record's page."""
         return reverse(self.source.page, args=[self.key])
 
     @property
@@ -121,7 +120,6 @@ class Row:
 
     @property
     def day(self) -> date:
-        """Return the local date of the row's `moment`."""
         return timezone.localdate(self.moment)
 
     @property
@@ -151,7 +149,6 @@ class Group:
 
     @property
     def omitted_count(self) -> int:
-        """Return the number of records that are not shown."""
         return self.total - len(self.rows)
 
 

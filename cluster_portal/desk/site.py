@@ -65,7 +65,6 @@ class PickerView(AutocompleteJsonView):
     model_admin: DeskAdmin
 
     def serialize_result(self, obj: Model, to_field_name: str) -> dict[str, str]:
-        """Return one autocomplete result, with the label that the record's model admin gives it."""
         return {**super().serialize_result(obj, to_field_name), "text": self.model_admin.label(obj)}
 
 
@@ -101,11 +100,9 @@ class CoordinatorSite(admin.AdminSite):
         return urls
 
     def desk_admins(self) -> dict[type[Model], DeskAdmin]:
-        """Return the admin of every registered model."""
         return {model: desk_admin_for(model) for model in self._registry}
 
     def visible_admins(self, request: HttpRequest) -> dict[type[Model], DeskAdmin]:
-        """Return the admins of the models that the user may view."""
         return {
             model: model_admin
             for model, model_admin in self.desk_admins().items()
@@ -121,7 +118,6 @@ class CoordinatorSite(admin.AdminSite):
         return []
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Add the menu, the user's areas of work and the portal's version to the context of every admin page."""
         areas = [area for area in DeskArea.values if works_on(request.user, area)]
         return {
             **super().each_context(request),
@@ -216,7 +212,6 @@ class CoordinatorSite(admin.AdminSite):
         return self.show(request, "admin/help.html", _("Help"), parts=parts)
 
     def guide(self, request: HttpRequest) -> TemplateResponse:
-        """Show the coordinator's guide in the user's language."""
         return self.show(
             request,
             "admin/guide.html",
@@ -226,17 +221,14 @@ class CoordinatorSite(admin.AdminSite):
         )
 
     def settings(self, request: HttpRequest) -> TemplateResponse:
-        """Show the page that lists all settings."""
         return self.show(request, "admin/settings.html", SECTIONS["settings"])
 
     def search(self, request: HttpRequest) -> TemplateResponse:
-        """Show the results of searching all records that the user may see for the query parameter `q`."""
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
         found = search(words, self.visible_sources(SEARCHED, request), request.user)
         return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
 
     def audit_log_view(self, request: HttpRequest) -> TemplateResponse:
-        """Show the audit log for the models that the user may see."""
         admins = self.visible_admins(request)
         form = LogForm(request, admins)
         # Invalid filters are missing from `cleaned_data`, so they are ignored.
@@ -246,7 +238,6 @@ class CoordinatorSite(admin.AdminSite):
         return self.show(request, "admin/log.html", _("Log"), form=form, page=page, lines=lines)
 
     def flash_form_errors(self, request: HttpRequest, form: Form) -> None:
-        """Show all of the form's errors to the user as one message."""
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
@@ -296,7 +287,6 @@ class CoordinatorSite(admin.AdminSite):
         return redirect(f"{list_url}?{saved.query}")
 
     def autocomplete_view(self, request: HttpRequest) -> Any:
-        """Serve the autocomplete results, each with the label that its model admin gives it."""
         return PickerView.as_view(admin_site=self)(request)
 
     def app_index(self, request: HttpRequest, app_label: str, extra_context: Any = None) -> Any:

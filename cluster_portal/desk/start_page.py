@@ -83,7 +83,6 @@ class NewEntry:
 
     @property
     def address(self) -> str:
-        """Return the URL of the form."""
         return reverse_with_query(self.page)
 
 
@@ -103,7 +102,6 @@ NEW: list[NewEntry] = []
 
 
 def greeting() -> str:
-    """Return the greeting for the local time of day."""
     hour = timezone.localtime().hour
     if hour < 12:
         return gettext("Good morning")
@@ -156,7 +154,6 @@ def visible_blocks(person: Account) -> list[tuple[str, object]]:
 
 
 def create_menu_entries(person: Account) -> list[NewEntry]:
-    """Return the entries of the menu "New" that the person may open."""
     return [entry for entry in NEW if works_on(person, entry.area)]
 
 

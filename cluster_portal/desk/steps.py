@@ -44,7 +44,6 @@ class Preview:
 
     @property
     def lines(self) -> "list[StrOrPromise]":
-        """Return the sentences that describe the action, with doubled quotation marks reduced to single ones."""
         return [collapse_doubled_quotes(sentence) for sentence in self.sentences]
 
     @property

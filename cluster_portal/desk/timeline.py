@@ -111,7 +111,6 @@ class Timeline:
 
     @property
     def new_task_url(self) -> str:
-        """Return the URL of the form for a new task about the record."""
         return f"{reverse('admin:desk_task_add')}?about={self.about}"
 
 
@@ -121,12 +120,10 @@ def topic_url(topic: str) -> str:
 
 
 def logged_entries(record: Model) -> list[Entry]:
-    """Return an entry for each action on the record that the audit log describes."""
     return [entry_from_log_line(line) for line in lines_about(record)]
 
 
 def entry_from_log_line(line: LogLine) -> Entry:
-    """Return the timeline's entry for a line of the audit log."""
     what, *details = line.sentences or [_("Details changed")]
     who = str(line.by or line.manner)
     return Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes)

@@ -107,7 +107,6 @@ def _summary_item_for_group(group: Group) -> ToDo:
 
 
 def group_into_sections(groups: list[Group]) -> list[ToDoSection]:
-    """Sort the groups into the sections of the to-do list, leaving out the empty sections."""
     found = []
     for urgency in Urgency:
         of_this_urgency = [group for group in groups if group.source.urgency == urgency]
@@ -149,7 +148,6 @@ class ToDoList:
         return any(exists_for_each([self._unsnoozed_records(source) for source in sources[1:]]))
 
     def _unsnoozed_records(self, source: Source) -> QuerySet:
-        """Return the source's records that are not snoozed."""
         records = source.records(self.person)
         # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
         if source.name in self._snoozes:

@@ -49,7 +49,6 @@ class Fault:
     message: str
 
     def __str__(self) -> str:
-        """Return the error's location in the TOML file and its message, as "place: message"."""
         return f"{self.place}: {self.message}"
 
 
@@ -57,7 +56,6 @@ class FileRefused(Exception):
     """Raised when a cluster file has errors. Nothing from the file has been saved."""
 
     def __init__(self, *faults: Fault) -> None:
-        """Store the errors found in the file, and use them as the exception's message, one per line."""
         super().__init__("\n".join(map(str, faults)))
         self.faults = faults
 
@@ -139,7 +137,6 @@ class Table:
                 yield from reference_faults(place, as_list(value), tables, file)
 
     def expected_type(self, name: str) -> type:
-        """Return the Python type that the value named `name` must have in an entry of this TOML table."""
         if name in self.notes:
             return self.notes[name]
         field = self.model._meta.get_field(name)
@@ -215,7 +212,6 @@ def reference_faults(place: str, keys: list[str], tables: tuple[str, ...], file:
 
 
 def as_list(value: Any) -> list[Any]:
-    """Return a list unchanged, and wrap any other value in a list."""
     if isinstance(value, list):
         return value
     return [value]
@@ -229,11 +225,9 @@ class IdentityTable(Table):
     fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in NOT_IN_A_FILE)
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
-        """Return a dict with one item: the TOML file's top-level `key` and its `[identity]` table."""
         return {file["key"]: file.get("identity", {})}
 
     def entry_path(self, key: str) -> str:
-        """Return "identity" as the location in the TOML file for error messages, whatever the key."""
         return self.name
 
 

@@ -166,7 +166,6 @@ class IdentityAdmin(DeskAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def response_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
-        """Redirect back to the same settings page after saving, or to “First steps” if the page is one of them."""
         messages.success(request, gettext("Saved."))
         if self.requested_settings_page(request) in FIRST_STEPS:
             return redirect("admin:index")
@@ -177,7 +176,6 @@ class IdentityAdmin(DeskAdmin):
         return False
 
     def changelist_view(self, request: HttpRequest, extra_context: dict | None = None) -> HttpResponse:
-        """Redirect to the change page of the cluster's single `Identity` row, keeping the query string."""
         url = reverse("admin:identity_identity_change", args=[1])
         query = request.GET.urlencode()
         if query:
@@ -205,7 +203,6 @@ class IdentityAdmin(DeskAdmin):
                 return page_request.resolver_match.func(page_request)
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URL of the form that sets up a new portal."""
         set_up = self.admin_site.admin_view(self.set_up_view)
         return [path("set-up/", set_up, name="identity_set_up"), *super().get_urls()]
 

@@ -26,7 +26,6 @@ FOR_OWN_OFFICE = _("Required if no member coordinates the cluster.")
 
 
 def non_empty_lines(text: str) -> list[str]:
-    """Split a text into cleaned lines, and drop the empty ones."""
     lines = [clean_line(line) for line in text.splitlines()]
     return [line for line in lines if line]
 
@@ -112,7 +111,6 @@ class SetUpForm(Prompts, forms.Form):
     primary_colour = forms.CharField(label=_("Primary colour"), widget=COLOUR_INPUT, initial=PLAIN_PRIMARY)
 
     def clean_founders(self) -> list[str]:
-        """Return the founders' names, entered one per line, as a list. Refuse a name that appears twice."""
         names = non_empty_lines(self.cleaned_data["founders"])
         if len({name.casefold() for name in names}) < len(names):
             raise ValidationError(gettext("A founder is named twice."))
@@ -156,7 +154,6 @@ class SetUpForm(Prompts, forms.Form):
         return self.cleaned_data["vocabulary"] or "vocabulary" not in self.data
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a coordinator that is not one of the founders entered in the form."""
         cleaned = super().clean() or {}
         founders = cleaned.get("founders")
         coordinator = cleaned.get("coordinator")

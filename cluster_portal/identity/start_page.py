@@ -15,7 +15,6 @@ FEE_IS_STATED: list[Callable[[], Exists]] = []
 
 
 def _fields_filled_condition(*names: str) -> Value:
-    """Return a query condition that is true if all the named fields of the identity are non-empty."""
     # Every page reads the identity anyway, so this needs no subquery.
     cluster = identity()
     return Value(all(getattr(cluster, name) for name in names))

@@ -29,7 +29,6 @@ def style_sheet(request: HttpRequest, version: str, primary: str, signal: str) -
 @public_page()
 @require_safe
 def logo_svg_view(request: HttpRequest, mode: str) -> HttpResponse:
-    """Serve the cluster's logo as an SVG file, coloured for "light" or "dark" mode."""
     if mode not in ("light", "dark"):
         raise Http404
     return HttpResponse(identity().mark_file(mode), content_type="image/svg+xml")

@@ -36,12 +36,10 @@ class BackingServices:
         self._lock: TextIO | None = None
 
     def __enter__(self) -> Self:
-        """Start the local PostgreSQL and Valkey servers."""
         self.start()
         return self
 
     def __exit__(self, *exception: object) -> None:
-        """Stop the local PostgreSQL and Valkey servers."""
         self.stop()
 
     def start(self) -> None:

@@ -18,7 +18,6 @@ class LocalServiceError(SystemExit):
 
 
 def default_data_dir() -> Path:
-    """Return the local data folder, which the environment variable DATA_DIR can override."""
     return Path(os.environ.get("DATA_DIR") or DATA_DIR).absolute()
 
 

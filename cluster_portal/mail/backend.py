@@ -63,7 +63,6 @@ class EmailBackend(smtp.EmailBackend):
 
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
-        """Return the class for a connection that starts with or without TLS."""
         if self.use_ssl:
             return _SslSiteConnection
         return _SiteConnection

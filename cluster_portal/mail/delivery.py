@@ -321,7 +321,6 @@ class DeliveryRun:
 
 
 def _end_outage() -> None:
-    """End the SMTP outage, if there is one, retrying if the database connection breaks."""
     retry_on_disconnect(lambda _is_retry: outages.end_outage())
 
 

@@ -20,7 +20,6 @@ class WordingParser(rendering.Plain):
         self.enable(["blockquote", "heading"])
 
     def validateLink(self, url: str) -> bool:
-        """Accept also a placeholder as the target of a link."""
         return PLACEHOLDER.fullmatch(url) is not None or super().validateLink(url)
 
     def normalizeLink(self, url: str) -> str:
@@ -34,7 +33,6 @@ class WordingConverter(SimpleConverter):
     tags = SimpleConverter.tags | {"blockquote", "h1"}
 
     def is_allowed_link_url(self, url: str) -> bool:
-        """Accept also a placeholder as the target of a link."""
         return PLACEHOLDER.fullmatch(url) is not None or super().is_allowed_link_url(url)
 
     def convert_h1(self, element: Tag, text: str, parent_tags: set[str]) -> str:
@@ -57,7 +55,6 @@ class WordingEditor(Editor):
     """An editor that offers the placeholders of one kind of email: links in the link dialog, the rest by a button."""
 
     def __init__(self, kind: EmailKind, language: str) -> None:
-        """Set up the editor for the text of this kind of email in `language`."""
         super().__init__(WORDING, {"rows": 14, "lang": language})
         self.kind = kind
 
@@ -75,6 +72,5 @@ class WordingField(EditorField):
     """A form field for the text of one kind of email in one language."""
 
     def __init__(self, kind: EmailKind, language: str, **kwargs: Any) -> None:
-        """Build the field with an editor that knows the kind's placeholders."""
         super().__init__(max_length=20000, **kwargs)
         self.widget = WordingEditor(kind, language)

@@ -41,7 +41,6 @@ class WordsForm(EditForm):
         self.prompt_fields()
 
     def stored_in_words(self, name: str) -> str:
-        """Return the stored subject, or the stored text without its markup."""
         if name == "text":
             return WORDING.strip_markup(self.stored[name])
         return super().stored_in_words(name)

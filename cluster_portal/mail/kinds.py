@@ -80,7 +80,6 @@ class EmailKind:
         return self.valid_for
 
     def placeholder(self, name: str) -> Placeholder | None:
-        """Return the placeholder with this name, or None if this kind has none."""
         return next((placeholder for placeholder in self.placeholders if placeholder.name == name), None)
 
 

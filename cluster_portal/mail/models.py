@@ -80,7 +80,6 @@ class Content(models.Model):
         verbose_name_plural = _("email contents")
 
     def __str__(self) -> str:
-        """Return the first 60 characters of the plain-text body."""
         return self.text[:60]
 
     @property
@@ -252,12 +251,10 @@ class OutgoingMail(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the subject and the recipient, joined by an arrow."""
         return f"{self.subject} → {self.recipient}"
 
     @property
     def recipient(self) -> str:
-        """The recipient's email address for display, or "erased address" if it has been erased."""
         if is_erased_address(self.to):
             return gettext("erased address")
         return self.to
@@ -386,7 +383,6 @@ class Subscription(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the email address and the category of email."""
         return f"{self.address}: {self.get_announcement_display()}"
 
 
@@ -404,7 +400,6 @@ class BadAddress(models.Model):
         constraints = [models.CheckConstraint(condition=models.Q(address=Lower("address")), name="bad_address_lower")]
 
     def __str__(self) -> str:
-        """Return the rejected email address."""
         return self.address
 
 
@@ -434,7 +429,6 @@ class Wording(models.Model):
         constraints = [models.UniqueConstraint(fields=["template", "language"], name="wording_once")]
 
     def __str__(self) -> str:
-        """Return the title of the kind of email (or its template name, if the kind is unknown) and the language."""
         language = self.get_language_display()
         if self.template in KINDS:
             return f"{KINDS[self.template].title} ({language})"
@@ -469,7 +463,6 @@ class Stoppage(models.Model):
         verbose_name = verbose_name_plural = _("mail stopped")
 
     def __str__(self) -> str:
-        """Return the mail server's error reply."""
         return self.answer
 
     @property

@@ -16,7 +16,6 @@ class SavedChoice(TypedDict):
 
 
 def saved_choices(address: str) -> list[SavedChoice]:
-    """Return the address's present choices."""
     return [
         SavedChoice(
             announcement=row.announcement,

@@ -41,7 +41,6 @@ class TokenRefused(TokenError):
     """The mail server refused a token with the SMTP status `code`."""
 
     def __init__(self, code: int, answer: str) -> None:
-        """Create the exception for the mail server's error reply."""
         self.code = code
         super().__init__(f"{REFUSED}: {code} {answer}")
 
@@ -65,7 +64,6 @@ class OAuthClient:
 
     @property
     def token_url(self) -> str:
-        """The URL from which tokens are requested."""
         return self.url or MICROSOFT_URL.format(tenant=self.tenant)
 
     def fetch_token(self) -> AccessToken:
@@ -143,7 +141,6 @@ def _hang_up(sock: socket.socket) -> None:
 
 
 def _parse_json_object(body: bytes) -> dict[str, object]:
-    """Return the JSON object in `body`, or an empty one if it contains anything else."""
     with suppress(ValueError, RecursionError):
         parsed = json.loads(body)
         if isinstance(parsed, dict):

@@ -366,7 +366,6 @@ def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
 
 
 def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Return those of the emails that staff may discard: failed, uncertain or queued ones."""
     return mails.filter(status__in=[Status.FAILED, Status.UNCERTAIN, Status.QUEUED])
 
 

@@ -30,7 +30,6 @@ def search_emails(query: str) -> QuerySet:
 
 
 def unaccented(text: F | Value) -> Func:
-    """Return an SQL expression for `text` without diacritics."""
     return Func(text, function="f_unaccent", output_field=TextField())
 
 

@@ -32,7 +32,6 @@ from cluster_portal.mail.models import (
 
 
 def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
-    """Serve the one of an email's `files` that has this primary key, or raise Http404."""
     for file in files:
         if str(file.pk) == str(pk):
             return attachment_response(request, file)

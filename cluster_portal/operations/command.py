@@ -14,7 +14,6 @@ class ServerCommand(BaseCommand):
     """A command that reports a failure of the database, disk or bucket in one sentence instead of a traceback."""
 
     def execute(self, *args: Any, **options: Any) -> str | None:
-        """Run the command, and turn a failure of the database, disk or bucket into a short CommandError."""
         try:
             return super().execute(*args, **options)
         except (DatabaseError, OSError, NoStorage, BotoCoreError, ClientError) as error:

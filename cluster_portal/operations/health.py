@@ -32,7 +32,6 @@ def healthz(request: HttpRequest) -> JsonResponse:
 
 
 def has_health_token(request: HttpRequest) -> bool:
-    """Return whether HEALTH_TOKEN is set and the request sends it as its bearer token."""
     if not settings.HEALTH_TOKEN:
         return False
     return constant_time_compare(request.headers.get("Authorization", ""), f"Bearer {settings.HEALTH_TOKEN}")

@@ -89,7 +89,6 @@ FIGURES = [
 
 
 def read_gauge(figure: Gauge) -> GaugeMetricFamily:
-    """Call the metric's `read` function, and return its current value or values as a Prometheus gauge."""
     value = figure.read()
     if not isinstance(value, Mapping):
         return GaugeMetricFamily(figure.name, figure.words, value=value)
@@ -103,7 +102,6 @@ class FigureCollector(Collector):
     """A Prometheus collector for `FIGURES`. If the database is down, it reports only that."""
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
-        """Yield a Prometheus gauge for whether the database is up and, if it is, all other registered gauges."""
         database_is_up = database().state != State.FAULT
         yield GaugeMetricFamily("portal_database_up", "Whether the database answers.", value=database_is_up)
         if database_is_up:

@@ -24,7 +24,6 @@ class Seal(models.Model):
         triggers = [pgtrigger.Protect(name="append_only", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
-        """Return the checksum of the history that this seal stores."""
         return self.value
 
 
@@ -41,7 +40,6 @@ class RetentionPeriod(models.Model):
     days = models.PositiveIntegerField(_("days"))
 
     def __str__(self) -> str:
-        """Return the name of the data retention rule that this period is for."""
         return self.name
 
 
@@ -57,7 +55,6 @@ class RetentionRun(models.Model):
         indexes = [models.Index(fields=["name", "-at"], name="retention_last_run")]
 
     def __str__(self) -> str:
-        """Return the retention rule's name and the number of records that this run erased."""
         return f"{self.name}: {self.count}"
 
 
@@ -80,7 +77,6 @@ class Backup(models.Model):
         get_latest_by = "made_at"
 
     def __str__(self) -> str:
-        """Return the path of the backup file."""
         return self.path
 
     @property
@@ -96,5 +92,4 @@ class Heartbeat(models.Model):
     seen_at = models.DateTimeField()
 
     def __str__(self) -> str:
-        """Return the name of the Celery process, "beat" or "worker"."""
         return self.process

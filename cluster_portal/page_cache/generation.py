@@ -37,7 +37,6 @@ class Generation:
     """
 
     def __init__(self) -> None:
-        """Start with an empty page cache, and with no known version (generation) of the public content."""
         self.lock = Lock()
         # These are `monotonic()` times: when `value` must be read again, and when the query that gave it started.
         self.valid_until = 0.0

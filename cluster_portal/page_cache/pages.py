@@ -62,7 +62,6 @@ class PageCacheMiddleware:
     """Serve anonymous visitors the cached copy of a public page, as long as the content has not changed."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
-        """Store the next handler and the names of the cookies that make a request bypass the page cache."""
         self.get_response = get_response
         self.static_url = settings.STATIC_URL
         # A visitor with one of these cookies may be logged in, have a message waiting or have chosen a language.
@@ -140,7 +139,6 @@ def has_cacheable_url(request: HttpRequest) -> bool:
 
 @lru_cache(maxsize=256)
 def is_allowed_host(host: str, *allowed: str) -> bool:
-    """Return whether a Host header matches one of the `allowed` patterns, by the rules of ALLOWED_HOSTS."""
     domain, _port = split_domain_port(host)
     return bool(domain) and validate_host(domain, allowed)
 

@@ -36,7 +36,6 @@ class FixedPage:
 
     @cached_property
     def title_and_keywords(self) -> str:
-        """Return the title and the keywords in all languages."""
         parts = []
         for language, _name in settings.LANGUAGES:
             with override(language):

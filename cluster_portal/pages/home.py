@@ -136,7 +136,6 @@ def _member_tiles(foremost: list[Member], tags: dict[str, ShownTag]) -> list[Mem
 
 
 def _capitalise_tag(tag: ShownTag) -> ShownTag:
-    """Return the tag with a capital first letter in the name that is shown."""
     return tag._replace(name=capfirst(tag.name))
 
 

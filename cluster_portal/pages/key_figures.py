@@ -110,7 +110,6 @@ def _municipality_count_figure(members: Sequence[CountedMember]) -> PublicFigure
 
 
 def _employees_from_yearly_total(total: PublishedTotal | None) -> PublicFigure | None:
-    """Return the published total of the employees in the yearly figures, if there is one."""
     if total is None:
         return None
     label = ngettext(
@@ -122,7 +121,6 @@ def _employees_from_yearly_total(total: PublishedTotal | None) -> PublicFigure |
 
 
 def _total_turnover_figure(total: PublishedTotal | None) -> PublicFigure | None:
-    """Return the published total of the turnovers, if there is one."""
     if total is None:
         return None
     label = ngettext(

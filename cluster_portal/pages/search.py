@@ -102,7 +102,6 @@ def search(request: HttpRequest) -> HttpResponse:
 
 
 def _page_of_matching_posts(posts: PostQuerySet, words: list[str], number: str | None) -> "Page[Post]":
-    """Return one page of the posts that have all the words."""
     return Paginator(posts.search_words(words), FOUND_SHOWN).get_page(number)
 
 

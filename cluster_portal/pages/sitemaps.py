@@ -26,7 +26,6 @@ class PublicPages(Sitemap):
     alternates = True
 
     def items(self) -> list[str | Post | Member]:
-        """Return the URL names of the fixed public pages, followed by the published posts and the public members."""
         items: list[str | Post | Member] = list(FIXED_URL_NAMES)
         if Post.objects.published().events_and_calls().exists():
             items.append("events:list")
@@ -35,13 +34,11 @@ class PublicPages(Sitemap):
         return items
 
     def location(self, item: str | Post | Member) -> str:
-        """Return the URL path of a post, of a member, or of the page with the given URL name."""
         if isinstance(item, str):
             return reverse(item)
         return item.get_absolute_url()
 
     def lastmod(self, item: str | Post | Member) -> datetime | None:
-        """Return when a post or member was last changed, or None for a fixed page."""
         if isinstance(item, str):
             return None
         return item.updated_at

@@ -21,7 +21,6 @@ from members.models import Area, Member
 @login_not_required
 @public_page()
 def about(request: HttpRequest) -> HttpResponse:
-    """Show the page about the cluster: its purpose, founders, areas of activity and how applications are voted on."""
     founders = list(Member.objects.founders())
     coordinator = next((founder for founder in founders if founder.is_coordinator), None)
     return render(
@@ -77,7 +76,6 @@ def privacy_notice_view(request: HttpRequest) -> HttpResponse:
 
 @login_not_required
 def robots_txt(request: HttpRequest) -> HttpResponse:
-    """Serve robots.txt, which excludes the desk and the account pages and points to the sitemap."""
     lines = [
         "User-agent: *",
         "Disallow: /admin/",

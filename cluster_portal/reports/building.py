@@ -145,7 +145,6 @@ class FigureComparison:
         return Chapter(title, [Listing(title, _("Indicator"), columns, rows)])
 
     def _with_previous_year(self, row: ReportRow) -> ReportRow:
-        """Return the row with the previous year's value after its own."""
         earlier_value = None
         if earlier := self.earlier.get(row.label):
             earlier_value = earlier.values[0]

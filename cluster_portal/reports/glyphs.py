@@ -90,7 +90,6 @@ def is_emoji(character: str) -> bool:
 
 
 def emoji_bitmap(character: str) -> bytes:
-    """Return the pixels of the character as the emoji font draws it."""
     return bytes(emoji_font().getmask(character))
 
 

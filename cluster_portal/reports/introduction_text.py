@@ -61,8 +61,6 @@ WITH_EMPHASIS = EditorProfile(("bold", "italic", "bullets", "numbers", "link", "
 
 
 class IntroductionField(FormattedField):
-    """A model field for the text of an introduction."""
-
     profile = WITH_EMPHASIS
 
 
@@ -98,7 +96,6 @@ class _BlockReader(HTMLParser):
     """Collects the blocks of an introduction's HTML."""
 
     def __init__(self) -> None:
-        """Start with an empty text."""
         super().__init__()
         # The blocks of the whole text, followed by those of each list item that is open.
         self.containers: list[list[TextBlock]] = [[]]
@@ -107,7 +104,6 @@ class _BlockReader(HTMLParser):
         self.url = ""
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Open a block or a formatting, or add a line break."""
         attributes = dict(attrs)
         if tag in ("strong", "em"):
             self.emphases.append(tag)
@@ -126,7 +122,6 @@ class _BlockReader(HTMLParser):
             self.containers[-1].append(TextBlock(tag, start=int(attributes.get("start") or 1)))
 
     def handle_endtag(self, tag: str) -> None:
-        """Close a block or a formatting."""
         if tag in ("strong", "em"):
             self.emphases.pop()
         elif tag == "a":
@@ -137,7 +132,6 @@ class _BlockReader(HTMLParser):
                 self.containers.pop()
 
     def handle_data(self, data: str) -> None:
-        """Add words in the present formatting."""
         # `prepare_for_typst` would strip the spaces that separate these words from their neighbours.
         text = " ".join(prepare_for_typst(word) for word in re.split(r"[^\S\xa0]+", data))
         if text:
@@ -146,7 +140,6 @@ class _BlockReader(HTMLParser):
             )
 
     def add_text_run(self, run: TextRun) -> None:
-        """Add a run to the open paragraph, or start one with it."""
         if self.paragraph is None:
             self.paragraph = TextBlock("p")
             self.containers[-1].append(self.paragraph)

@@ -28,7 +28,6 @@ class ReportIntroduction(models.Model):
         verbose_name_plural = _("introductions to reports")
 
     def __str__(self) -> str:
-        """Return the name of the report that the text introduces."""
         return gettext("Report for %(year)s") % {"year": self.year}
 
     @property

@@ -61,13 +61,11 @@ class Listing:
 
     @classmethod
     def from_filled_table(cls, filled: FilledTable) -> "Listing":
-        """Return a registered table with its rows."""
         table = filled.table
         return cls(str(table.title), str(table.subject), [str(column) for column in table.columns], filled.rows)
 
     @property
     def formatted_rows(self) -> list[tuple[ReportRow, list[WrittenValue]]]:
-        """Return each row together with its values as they are shown."""
         return [(row, [WrittenValue(format_value(value), value is None) for value in row.values]) for row in self.rows]
 
 
@@ -119,7 +117,6 @@ class BarChart:
 
     @property
     def as_table(self) -> Listing:
-        """Return the chart's numbers as a table."""
         rows = [ReportRow(point.name, [point.value], caveat=self.caveat) for point in self.points]
         return Listing(self.title, self.period, [self.counted], rows)
 
@@ -167,11 +164,9 @@ class Report:
 
     @property
     def is_empty(self) -> bool:
-        """Return whether there is nothing to show below the title."""
         return not self.chapters and not self.introduction
 
     def listings(self) -> list[Listing]:
-        """Return the report's tables, and the numbers of its charts as tables."""
         listings = []
         for chapter in self.chapters:
             for part in chapter.parts:

@@ -28,7 +28,6 @@ CONTEXT_LENGTH = 60
 
 
 def get_forward_field(model: models.Model | type[models.Model], name: str) -> models.Field:
-    """Return the model's field of this name. Raises FieldDoesNotExist if it is missing or is a reverse relation."""
     field = model._meta.get_field(name)
     if not isinstance(field, models.Field):
         raise FieldDoesNotExist(name)
@@ -86,19 +85,16 @@ class Change:
 
     @property
     def label(self) -> str:
-        """Return the capitalised verbose name of the field."""
         return str(capfirst(self.field.verbose_name))
 
     @property
     def old(self) -> str:
-        """Return the previous value as readable text, or "" for a picture."""
         if self.is_picture:
             return ""
         return format_field_value(self.field, self.before)
 
     @property
     def new(self) -> str:
-        """Return the new value as readable text, or a short notice for a picture."""
         if self.is_picture:
             return self.logo_change_text
         return format_field_value(self.field, self.after)
@@ -115,7 +111,6 @@ class Change:
 
     @property
     def language(self) -> str:
-        """Return "lt" or "en" if the changed field's name ends in `_lt` or `_en`, or else ""."""
         for code in ("lt", "en"):
             if self.field.name.endswith(f"_{code}"):
                 return code
@@ -162,7 +157,6 @@ class Change:
 
 
 def _common_prefix_length(first: str, second: str) -> int:
-    """Return the number of leading characters that two texts share."""
     for index, (first_character, second_character) in enumerate(zip(first, second, strict=False)):
         if first_character != second_character:
             return index

@@ -62,7 +62,6 @@ class OptimisticLockForm(Prompts, forms.Form):
         self.initial["seen"] = state
 
     def why_stale(self) -> str:
-        """Return the error message for a page that is out of date."""
         return str(self.stale)
 
     def clean(self) -> dict[str, Any]:
@@ -156,7 +155,6 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
         self.data = copy_data_with_value(self.data, self.add_prefix("seen"), json.dumps(hash_field_values(stored)))
 
     def stored_in_words(self, name: str) -> str:
-        """Return the stored value of a field as readable text."""
         return format_field_value(get_forward_field(self.instance, name), self.stored[name])
 
 
@@ -223,7 +221,6 @@ class EditForm(OptimisticLockModelForm):
         return last_editor(self.instance)
 
     def quote_stored(self, name: str) -> str:
-        """Return a field's stored value in quotation marks and truncated, or the word "empty", for an error message."""
         text = self.stored_in_words(name)
         if not text:
             return gettext("empty")
@@ -235,7 +232,6 @@ class EditForm(OptimisticLockModelForm):
 
 
 def copy_data_with_value(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
-    """Return a copy of a form's submitted data with one value replaced."""
     if isinstance(data, MultiValueDict):
         # Unlike the original, the copy of a QueryDict is mutable.
         copied = copy(data)
@@ -250,7 +246,6 @@ def writable_model_fields(record: Model | type[Model]) -> list[Field]:
 
 
 def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
-    """Return a short hash of each value in the dictionary, under the same key."""
     return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
 
 

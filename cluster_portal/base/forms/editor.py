@@ -64,7 +64,6 @@ class EditorProfile:
         return mark_safe(self.render(text))
 
     def strip_markup(self, text: str) -> str:
-        """Return a text without its markup."""
         return plain.html_to_text_lines(self.as_html(text))
 
     def submitted_markdown(self, data: Mapping[str, Any], name: str) -> str:
@@ -102,7 +101,6 @@ class Editor(forms.Textarea):
     template_name = "includes/editor.html"
 
     def __init__(self, profile: EditorProfile, attrs: dict[str, Any] | None = None) -> None:
-        """Set up an editor with the tools of `profile`."""
         super().__init__(attrs)
         self.profile = profile
 
@@ -115,7 +113,6 @@ class Editor(forms.Textarea):
         return super().render(name, value, attrs, renderer)
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
-        """Add the text as HTML, the buttons, and the name of the URL for uploads."""
         context = super().get_context(name, value, attrs)
         context["html"] = self.profile.as_html(value or "")
         context["tools"] = {tool: TOOLS[tool] for tool in self.profile.tools}
@@ -124,11 +121,9 @@ class Editor(forms.Textarea):
         return context
 
     def value_from_datadict(self, data: Mapping[str, Any], files: object, name: str) -> str:
-        """Return the submitted text as Markdown."""
         return self.profile.submitted_markdown(data, name)
 
     def value_omitted_from_data(self, data: Mapping[str, Any], files: object, name: str) -> bool:
-        """Return whether the request has the text in neither format."""
         return name not in data and f"{name}_html" not in data
 
 

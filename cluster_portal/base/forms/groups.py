@@ -25,5 +25,4 @@ class FieldGroup:
 
 
 def fields_named(form: forms.BaseForm, names: Iterable[str]) -> list[forms.BoundField]:
-    """Return the form's fields with these names, leaving out those that it has removed."""
     return [form[name] for name in names if name in form.fields]

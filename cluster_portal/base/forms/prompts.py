@@ -95,7 +95,6 @@ class AtMost(MaxLengthValidator):
     )
 
     def __call__(self, value: str) -> None:
-        """Raise ValidationError if the text is too long, saying by how many characters."""
         excess = len(value) - self.limit_value
         if excess > 0:
             raise forms.ValidationError(self.message, self.code, {"excess": excess, "limit_value": self.limit_value})
@@ -119,7 +118,6 @@ def allow_overlong_input(field: forms.Field) -> None:
 
 
 def _default_error_message(field: forms.Field, code: str) -> str | Promise | None:
-    """Return the default error message of the field's class for this error code, or None if it has none."""
     for cls in type(field).__mro__:
         messages: Mapping[str, str | Promise] = vars(cls).get("default_error_messages", {})
         if code in messages:

@@ -28,7 +28,6 @@ class ShortRefusals(logging.Filter):
     """Remove the traceback from log records with a status code below 500. Only server errors need one."""
 
     def filter(self, record: logging.LogRecord) -> bool:
-        """Remove the traceback from a log record whose HTTP status is below 500. No record is dropped."""
         if getattr(record, "status_code", 500) < 500:
             record.exc_info = None
         return True
@@ -42,7 +41,6 @@ class LineFormatter(logging.Formatter):
         return datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds")
 
     def format(self, record: logging.LogRecord) -> str:
-        """Add the current request's ID to the log record, and format it."""
         record.request_id = request_id.get()
         return super().format(record)
 
@@ -56,7 +54,6 @@ class JsonFormatter(LineFormatter):
     """A formatter that writes one JSON object per line, including any traceback."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Return the log record as one line of JSON, with the request's ID and any traceback."""
         entry = {
             "time": self.formatTime(record),
             "level": record.levelname,

@@ -23,7 +23,6 @@ def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> 
     """Return middleware that gives each GET or HEAD request an empty memo for `cache_per_request`."""
 
     def middleware(request: HttpRequest) -> HttpResponseBase:
-        """Handle the request, and forget whatever was remembered for it."""
         if request.method not in ("GET", "HEAD"):
             return get_response(request)
         token = _results.set({})

@@ -24,5 +24,4 @@ class Messages(FallbackStorage):
     storage_classes = (MessagesCookie, SessionStorage)
 
     def add(self, level: int, message: Any, extra_tags: str | None = "") -> None:
-        """Queue a message for the user, after replacing each doubled quotation mark in it with a single one."""
         super().add(level, collapse_doubled_quotes(message), extra_tags)

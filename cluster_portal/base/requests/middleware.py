@@ -105,6 +105,5 @@ class HistoryMiddleware(pghistory_middleware.HistoryMiddleware):
     """Record the user and the URL of each change in the history, with the tokens of emailed links masked."""
 
     def get_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Return the user and URL to store in the change history, with secret tokens in the URL masked."""
         context = super().get_context(request)
         return {**context, "url": mask_link_tokens(context["url"])}

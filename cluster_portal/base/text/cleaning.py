@@ -89,7 +89,6 @@ def fold_case_and_accents(text: str) -> str:
 
 
 def unaccented_lower_words(text: str) -> list[str]:
-    """Split the text into words, in lower case and without diacritics."""
     return re.findall(r"[^\W_]+", fold_case_and_accents(text))
 
 
@@ -287,5 +286,4 @@ class WebsiteField(CleanField, models.URLField):
     default_validators = [URLValidator(["http", "https"]), _reject_email_as_website]
 
     def formfield(self, **kwargs: Any) -> Any:
-        """Return a form field that assumes "https" for a URL that is typed without a scheme."""
         return super().formfield(**{"assume_scheme": "https", **kwargs})

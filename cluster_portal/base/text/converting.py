@@ -161,7 +161,6 @@ class FullConverter(SimpleConverter):
         return "<br>"
 
     def convert_p(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a paragraph."""
         return _wrap_in_blank_lines(self.escape_line_start(text))
 
     def convert_hN(self, level: int, element: Tag, text: str, parent_tags: set[str]) -> str:
@@ -184,7 +183,6 @@ class FullConverter(SimpleConverter):
     convert_em = convert_strong
 
     def convert_s(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return formatted text between its HTML tags."""
         return f"<{element.name}>{text}</{element.name}>"
 
     convert_sub = convert_sup = convert_s
@@ -217,7 +215,6 @@ class FullConverter(SimpleConverter):
         return f"[{words}]({url})"
 
     def convert_img(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a picture with its description."""
         description = self.escape(str(element.get("alt", "")), parent_tags)
         return f"![{description}]({quote(str(element.get('src', '')), safe='/:%')})"
 
@@ -228,7 +225,6 @@ class FullConverter(SimpleConverter):
     convert_th = convert_td
 
     def convert_tr(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a table row."""
         return f"|{text}\n"
 
     def convert_table(self, element: Tag, text: str, parent_tags: set[str]) -> str:

@@ -103,7 +103,6 @@ class _TextBuffer:
         self.write(text)
 
     def break_line(self) -> None:
-        """Continue on a new line."""
         if self.line:
             self.lines.append((self.margin + self.line).rstrip())
             self.line = ""
@@ -128,7 +127,6 @@ class _TextWriter(HTMLParser):
     """Writes one HTML document as plain text."""
 
     def __init__(self, *, shows_urls: bool) -> None:
-        """Start outside any table or link."""
         super().__init__()
         self.shows_urls = shows_urls
         self.passage = _TextBuffer()
@@ -139,7 +137,6 @@ class _TextWriter(HTMLParser):
         self.line_before_link = ""
 
     def html_to_lines(self, html: str) -> list[str]:
-        """Read the document and return its lines."""
         self.feed(html)
         self.close()
         self.passage.break_line()
@@ -193,7 +190,6 @@ class _TextWriter(HTMLParser):
             self.passage.separate_block()
 
     def handle_data(self, data: str) -> None:
-        """Write the text between tags."""
         if self.is_preformatted:
             self.passage.write(data)
         else:

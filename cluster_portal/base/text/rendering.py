@@ -138,7 +138,6 @@ class Plain(MarkdownIt):
     """A Markdown parser for only paragraphs, lists and external links. All other syntax is treated as text."""
 
     def __init__(self, renderer: type[RendererHTML] = RendererHTML) -> None:
-        """Set up a Markdown parser that recognises only paragraphs, line breaks, lists and links."""
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
         add_literal_line_rules(self)

@@ -88,7 +88,6 @@ class StyleSheet:
 
 
 def is_hiding_style(style: Style) -> bool:
-    """Return whether the style hides its element."""
     return style.get("display") == "none" or style.get("visibility") == "hidden"
 
 

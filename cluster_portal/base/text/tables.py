@@ -29,7 +29,6 @@ class Grid:
     """The texts of one table's cells, in the rows and columns where a browser shows them."""
 
     def __init__(self) -> None:
-        """Start with no rows."""
         self.rows: list[dict[int, str]] = []
         self.width = 0
         self._next_column = 0
@@ -142,7 +141,6 @@ class _CountedTokens(list[Token]):
     cells = 0
 
     def append(self, token: Token) -> None:
-        """Add the token, or raise TooManyCells."""
         if token.type in ("th_open", "td_open"):
             self.cells += 1
             if self.cells > CELLS_MAX:
@@ -160,7 +158,6 @@ class _CellCounter(HTMLParser):
     """Lays out the tables of sanitised HTML, and stops as soon as they are past the limit."""
 
     def __init__(self) -> None:
-        """Start outside any table."""
         super().__init__()
         self.cells = 0
         self.open_tables: list[Grid] = []
@@ -184,6 +181,5 @@ class _CellCounter(HTMLParser):
             raise TooManyCells
 
     def handle_endtag(self, tag: str) -> None:
-        """Close a table."""
         if tag == "table":
             self.open_tables.pop()

@@ -74,7 +74,6 @@ class _HtmlWriter(HTMLParser):
     """Copies well-formed HTML, applying its styles."""
 
     def __init__(self, sheet: StyleSheet) -> None:
-        """Start outside any element."""
         super().__init__()
         self.sheet = sheet
         self.parts: list[str] = []
@@ -111,7 +110,6 @@ class _HtmlWriter(HTMLParser):
             parent.has_valid_content = True
 
     def handle_endtag(self, tag: str) -> None:
-        """Close the innermost element."""
         element = self.open_elements.pop()
         if element.has_valid_content and tag not in STRUCK:
             self.open_elements[-1].has_valid_content = True

@@ -131,5 +131,4 @@ class _ExpiredContent(BytesIO):
     """The content of an expired file. Reading it fails, so that the form is not saved without the file."""
 
     def read(self, size: int | None = -1, /) -> NoReturn:
-        """Raise the ValidationError that asks the user to choose the file again."""
         raise ValidationError(_("The file that you chose earlier is no longer kept. Choose it again."), "expired")

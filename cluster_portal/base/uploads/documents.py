@@ -55,7 +55,6 @@ class DocumentsField(forms.FileField):
         return files
 
     def has_changed(self, initial: object, data: object) -> bool:
-        """Return whether any file was uploaded."""
         return bool(data)
 
 

@@ -55,7 +55,6 @@ class FileCleanupMixin(PlainInMigrations):
         return file
 
     def delete_file_on_commit(self, instance: models.Model, **kwargs: Any) -> None:
-        """Schedule the deletion of a deleted row's file for after the commit."""
         if file := getattr(instance, self.attname):
             transaction.on_commit(partial(_delete_file_or_log, file.storage, file.name))
 
@@ -141,7 +140,6 @@ class UnstoredContent(BytesIO):
     """The content of an upload that could not be stored. Reading it raises a ValidationError that says so."""
 
     def read(self, *size: Any) -> NoReturn:
-        """Raise the ValidationError that says that files cannot be stored at the moment."""
         raise ValidationError(
             _(
                 "The portal cannot store files at the moment. Everything else you entered is still here. Choose the"

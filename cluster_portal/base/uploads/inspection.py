@@ -135,7 +135,6 @@ def _content_types_in_use(file: ZipFile) -> str:
     extensions = {name.rpartition(".")[2].lower() for name in file.namelist()}
 
     def drop_if_unused(declaration: re.Match[str]) -> str:
-        """Return the matched declaration, or "" if no entry has its extension."""
         if declaration[1].lower() in extensions:
             return declaration[0]
         return ""

@@ -51,7 +51,6 @@ class KeptFile(models.Model):
         abstract = True
 
     def __str__(self) -> str:
-        """Return the attachment's original file name."""
         return self.name
 
     def keep(self, name: str, content_type: str, content: ContentFile, inner_files: Sequence[str] = ()) -> None:

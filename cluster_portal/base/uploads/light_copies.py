@@ -55,6 +55,5 @@ def _compress_photo(name: str) -> bytes:
 
 
 def decode_stored_picture(name: str) -> Image.Image:
-    """Return the pixels of a stored picture."""
     with default_storage.open(name) as file:
         return Image.open(file, formats=FORMATS).convert("RGBA")

@@ -38,7 +38,6 @@ class KeepsPicture(KeepsFiles):
     """A `KeepsFiles` widget that also shows the chosen picture, at the size to which its field has reduced it."""
 
     def preview(self, content: bytes) -> str:
-        """Return the picture as a data: URL."""
         kind = "webp"
         if content.startswith(b"\x89PNG"):
             kind = "png"

@@ -107,7 +107,6 @@ def encode_webp_within_size(picture: Image.Image, bytes_max: int, quality: int) 
 
 
 def is_svg(content: bytes) -> bool:
-    """Return whether the beginning of the content looks like an SVG file."""
     return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_TAG_WITHIN_BYTES]
 
 
@@ -152,7 +151,6 @@ def _is_invisible_on_white(picture: Image.Image) -> bool:
 
 
 def encode_picture(picture: Image.Image, kind: str, **options: Any) -> bytes:
-    """Return the picture as a file in the format `kind`. `options` are passed to Pillow's encoder."""
     output = io.BytesIO()
     picture.save(output, kind, **options)
     return output.getvalue()

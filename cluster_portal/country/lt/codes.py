@@ -93,10 +93,8 @@ class TypedCode(forms.CharField):
     """A form field that normalises a code with `clean_value` before validating it."""
 
     def __init__(self, *, clean_value: Callable[[str], str] = clean_code, **kwargs: Any) -> None:
-        """Create a text field that normalises its input with the function `clean_value`."""
         self.clean_value = clean_value
         super().__init__(**kwargs)
 
     def to_python(self, value: Any) -> str:
-        """Return the typed code normalised by `clean_value`, which by default removes spaces, dots and dashes."""
         return self.clean_value(super().to_python(value) or "")

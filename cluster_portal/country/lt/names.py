@@ -230,7 +230,6 @@ def _head_noun_gender(name_words: list[str]) -> str | None:
 
 
 def words_outside_quotes(name: str) -> list[str]:
-    """Return the lower-case words of the name that are not in quotation marks."""
     return _lower_case_words(QUOTED.sub(" ", name))
 
 
@@ -240,5 +239,4 @@ def _lower_case_words(text: str) -> list[str]:
 
 
 def collapse_whitespace(text: str) -> str:
-    """Strip the text and replace each run of white space, including line breaks, with one space."""
     return " ".join(text.split())

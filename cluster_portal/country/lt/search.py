@@ -266,7 +266,6 @@ class Found(Func):
 
 
 def text_array_expression(words: list[str]) -> Cast:
-    """Return the words as an SQL expression of the type text[]."""
     return Cast(Value(words), ArrayField(TextField()))
 
 
@@ -369,5 +368,4 @@ class SearchQuerySet(models.QuerySet):
             return cursor.fetchone()[0]
 
     def _has_row_with_all_words(self, words: list[str]) -> bool:
-        """Return whether any of these rows contains all the words."""
         return self.search_words(words).exists()

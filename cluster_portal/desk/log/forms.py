@@ -73,7 +73,6 @@ class LogForm(Prompts, forms.Form):
         return self.subjects.get(self.cleaned_data["of"])
 
     def clean(self) -> None:
-        """Refuse a range of dates that ends before it begins."""
         since = self.cleaned_data.get("since")
         until = self.cleaned_data.get("until")
         if since and until and since > until:

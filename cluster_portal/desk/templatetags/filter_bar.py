@@ -11,5 +11,4 @@ register = template.Library()
 
 @register.inclusion_tag("admin/filter_bar.html")
 def filter_bar(changelist: ChangeList) -> dict[str, FilterBar]:
-    """Render the list's filters, with the values that its admin offers."""
     return {"bar": arrange_filters(changelist, desk_admin_for(changelist.model).offered_filter_values())}

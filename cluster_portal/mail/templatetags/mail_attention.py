@@ -43,5 +43,4 @@ def bad_addresses(context: Context, recipients: Iterable[Recipient | str]) -> di
 
 
 def _bad_addresses_among(addresses: Iterable[str]) -> QuerySet[BadAddress]:
-    """Return the records of those email addresses that a mail server has permanently rejected, ignoring case."""
     return BadAddress.objects.filter(address__in=[address.lower() for address in addresses])

@@ -52,7 +52,6 @@ class Manifest:
 
     @property
     def backup_time(self) -> datetime:
-        """Return the time at which the backup was made."""
         return datetime.fromisoformat(self.made_at)
 
 
@@ -66,7 +65,6 @@ class ArchiveWriter:
     """Adds parts to a new archive, and finally the manifest that lists them."""
 
     def __init__(self, tar: tarfile.TarFile) -> None:
-        """Start writing a backup into an open tar file, with an empty list of the files' sizes and checksums."""
         self.tar = tar
         self.parts: dict[str, list[Any]] = {}
 
@@ -99,7 +97,6 @@ class ArchiveWriter:
 
 @contextmanager
 def open_archive_for_writing(target: IO[bytes]) -> Iterator[ArchiveWriter]:
-    """Open a new backup archive on the stream `target`, and yield the writer that adds files to it."""
     with tarfile.open(fileobj=target, mode="w|", bufsize=BLOCK_SIZE) as tar:
         yield ArchiveWriter(tar)
 

@@ -14,7 +14,6 @@ from cluster_portal.identity.models import Identity
 
 
 def row_counts() -> dict[str, int]:
-    """Return the number of rows in each table of the database."""
     counts = {}
     with connection.cursor() as cursor:
         for table in sorted(connection.introspection.table_names(cursor)):
@@ -46,7 +45,6 @@ def cluster_name() -> str:
 
 
 def postgres_major() -> int:
-    """Return the major version of the PostgreSQL server."""
     connection.ensure_connection()
     return connection.connection.server_version // 10_000
 

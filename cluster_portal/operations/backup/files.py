@@ -37,7 +37,6 @@ class Uploads:
         return self.storages[folder], name
 
     def read(self, path: str) -> bytes | None:
-        """Return the content of a file, or None if it does not exist."""
         storage, name = self.storage_and_name(path)
         try:
             with storage.open(name) as file:

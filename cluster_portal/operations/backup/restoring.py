@@ -143,7 +143,6 @@ def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
 
 
 def has_users() -> bool:
-    """Return whether the database has any user account. Return False if the user table does not exist yet."""
     user_model = get_user_model()
     return user_model._meta.db_table in connection.introspection.table_names() and user_model.objects.exists()
 

@@ -94,5 +94,4 @@ def run_check(check: Check) -> Finding:
 
 
 def worst_state(found: Iterable[Finding]) -> State:
-    """Return the most severe state among the findings, or OK if there are none."""
     return max((finding.state for finding in found), default=State.OK)

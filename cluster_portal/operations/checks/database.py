@@ -13,7 +13,6 @@ MAX_CONNECTION_SHARE = 0.8
 
 
 def database() -> Finding:
-    """Check that the database is reachable, and report its version."""
     try:
         with connection.cursor() as cursor:
             cursor.execute("SHOW server_version")

@@ -23,7 +23,6 @@ class Finding:
     check: str = ""
 
     def as_json(self) -> dict[str, str]:
-        """Return the health check's state, description and advice as a dict for JSON output."""
         return {"state": self.state.name.lower(), "found": self.found, "remedy": self.remedy}
 
 

@@ -30,5 +30,4 @@ class BackupAdmin(StaffReads):
 
     @admin.display(description=_("size"), ordering="size")
     def shown_size(self, backup: Backup) -> str:
-        """Return the archive's size in a readable unit, such as MB."""
         return filesizeformat(backup.size)

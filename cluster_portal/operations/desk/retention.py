@@ -60,7 +60,6 @@ class PeriodForm(EditForm):
         return f"{self.rule.name}-{field_name}"
 
     def last_editor(self) -> AbstractBaseUser | None:
-        """Return the user who last changed this period, if known."""
         history = recent_revisions(self.instance)
         if not history:
             return None
@@ -106,5 +105,4 @@ def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL pattern of the retention page, for the desk's admin site."""
     return [path("retention/", site.admin_view(partial(retention_page, site)), name="retention")]

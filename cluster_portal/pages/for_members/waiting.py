@@ -152,7 +152,6 @@ def _access_request_items(user: User) -> list[WaitingItem]:
 
 
 def _returned_proposal_items(user: User) -> list[WaitingItem]:
-    """Return the user's proposals that the coordinator has returned."""
     return [
         WaitingItem(
             icon="undo-2",

@@ -18,7 +18,6 @@ from cluster_portal.reports.permissions import has_report, may_see
 
 
 def report_url(year: int) -> str:
-    """Return the URL of the page of the year's report."""
     return f"{reverse('admin:report-year')}?year={year}"
 
 
@@ -41,7 +40,6 @@ class IntroductionAdmin(DeskAdmin):
     change_title = _("The year in review")
 
     def has_view_permission(self, request: HttpRequest, obj: ReportIntroduction | None = None) -> bool:
-        """Allow those who may see the report."""
         return may_see(request)
 
     has_module_permission = has_change_permission = has_view_permission
@@ -64,13 +62,11 @@ class IntroductionAdmin(DeskAdmin):
         lock_table(ReportIntroduction)
 
     def changelist_view(self, request: HttpRequest, extra_context: object = None) -> HttpResponse:
-        """Redirect to the yearly report."""
         return redirect("admin:report-year")
 
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Render the form with one button, and with a link back to the year's report."""
         context["back_link"] = Link(_("Yearly report"), report_url(context["original"].year))
         context["show_save_and_continue"] = False
         return super().render_change_form(request, context, *args, **kwargs)

@@ -26,7 +26,6 @@ FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-offic
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL patterns of every report's page and downloads, for the desk's admin site."""
     patterns = []
     for name in REPORTS:
         view = site.admin_view(partial(report_page, site, name))

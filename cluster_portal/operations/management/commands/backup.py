@@ -20,7 +20,6 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the optional argument for the folder to write the backup to."""
         parser.add_argument(
             "folder", nargs="?", type=Path, default=settings.BACKUP_DIR, help="default: BACKUP_DIR, or DATA_DIR/backups"
         )

@@ -16,7 +16,6 @@ class Command(BaseCommand):
     help = "Checks the portal; exit status 0: all is well, 1: a warning, 2: a fault."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add --json for JSON output, and --seal for verifying the history's checksum from a monthly email."""
         parser.add_argument("--json", action="store_true", help="for programs")
         parser.add_argument(
             "--seal", nargs="+", metavar="VALUE", help="the value from a monthly email: is it still in the record?"

@@ -21,7 +21,6 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the argument for the email address to erase."""
         parser.add_argument("address")
 
     def handle(self, *args: Any, address: str, **options: Any) -> None:

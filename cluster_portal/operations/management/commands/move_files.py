@@ -25,7 +25,6 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the options --to and --from, each "disk" or "bucket". Exactly one of them is required."""
         place = parser.add_mutually_exclusive_group(required=True)
         places = ("disk", "bucket")
         place.add_argument("--to", choices=places, help="where the files are to be")

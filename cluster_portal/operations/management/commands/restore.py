@@ -24,7 +24,6 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add the backup file, its decryption key, and the options for overwriting a portal and pausing its tasks."""
         parser.add_argument("file", type=Path)
         parser.add_argument("--replace", action="store_true", help="although there is a portal already")
         quiet = parser.add_mutually_exclusive_group()

@@ -15,7 +15,6 @@ class Command(ServerCommand):
     help = "Lets a restored portal email people and act by the clock again; says first what will happen, and asks."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Add --yes, which skips the confirmation, and --discard-mail, which drops emails queued before the backup."""
         parser.add_argument("--yes", action="store_true", help="do not ask")
         parser.add_argument(
             "--discard-mail",
