@@ -78,7 +78,7 @@ class VoteLink:
         )
 
     def person(self) -> User | None:
-        """Return the user who was sent the link, or None if that user is no longer a voter of the founder."""
+        """Return the user who was sent the link, or None if the link no longer lets that user vote."""
         person = User.objects.filter(pk=self.person_id, is_active=True).first()
         ballot = Ballot.objects.select_related("application", "question").filter(pk=self.ballot_id).first()
         if person is None or ballot is None:

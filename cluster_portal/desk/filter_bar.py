@@ -47,7 +47,7 @@ class FilterBar(NamedTuple):
 
 
 def values_if_several(column: Iterable[str | int | None]) -> set[str | None]:
-    """Return a column's values as a query string has them, or none if they are all alike and tell no rows apart."""
+    """Return a column's values as a query string has them, or an empty set if they tell no rows apart."""
     values = set(column)
     if len(values) < 2:
         return set()

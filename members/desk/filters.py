@@ -164,7 +164,7 @@ def member_filter_values() -> FilterValues:
 
 
 class MemberFilter(TextFilter):
-    """A filter for people who represent a member whose name contains the typed text."""
+    """A filter for people who represent a member whose name or company code contains the typed text."""
 
     title = _("member")
     parameter_name = "member"

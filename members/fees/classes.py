@@ -30,7 +30,7 @@ class DescribedClass:
         return self.fee_class.amount
 
     def __str__(self) -> str:
-        """Return the name with the range, as in "Small (employees: 10–49)"."""
+        """Return the name with the range, as in "Small (10–49 employees)"."""
         if self.employees:
             return f"{self.name} ({self.employees})"
         return self.name

@@ -17,7 +17,7 @@ from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod,
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    """Show or save the settings. The first save switches fees on, and leads to the year's fees."""
+    """Show or save the settings. The first save switches fees on."""
     if request.method == "POST":
         lock_ledger()
     form = FeeSettingsForm(submitted_data(request))

@@ -65,7 +65,7 @@ def registrations_workbook(post: Post) -> bytes:
 
 
 def _attendance_label(row: Registration, post: Post) -> str:
-    """Return "yes" if the person attended, "no" if not, or "" before the start and if heads were counted."""
+    """Return "yes" if the person attended. Others get "no", or "" before the start or if heads were counted."""
     if row.attended:
         return gettext("yes")
     if post.has_begun and not post.head_count:
