@@ -155,7 +155,7 @@ def _serialise_members(members: Iterable[Member], schema: type[MemberOut] = Memb
             "seeks": [tag.name for tag in deduplicate_by_name(shown[name] for name in member.seeks)],
             "municipality": member.municipality and member.municipality.name,
             "municipality_code": member.municipality_id,
-            "areas": [area.slug for area in member.areas.all()],
+            "areas": member.area_slugs,
             "logo": settings.SITE_URL + member.logo_url if member.logo else None,
             "url": settings.SITE_URL + member.get_absolute_url(),
             "phone": format_phone_compact(member.phone),
@@ -210,7 +210,7 @@ def member(
 ) -> dict[str, Any] | HttpResponse:
     """Return the member with this slug, or status 404 if the directory has none."""
     public = Member.objects.public()
-    found = public.filter(slug=clean_line(slug)).first()
+    found = with_municipality_and_areas(public).filter(slug=clean_line(slug)).first()
     if found is None:
         # A former slug redirects to the current one, as it does for the member's page.
         present = get_object_or_404(public, addresses=clean_line(slug)).slug

@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator
 from io import StringIO
 from typing import Any
 
-from django.db.models import QuerySet
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import OuterRef, QuerySet
 from phonenumber_field.phonenumber import PhoneNumber
 
 from cluster_portal.base.text.typed_lists import join_phrases
-from members.models import Member
+from members.models import Area, Member
 
 # These columns are a released file format. `members.import_export.reading` reads them back.
 CSV_COLUMNS = (
@@ -59,8 +60,10 @@ def render_csv(rows: Iterable[Iterable[Any]]) -> bytes:
 
 
 def with_municipality_and_areas(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Return the queryset set to load each member's municipality and areas of activity, which exports need."""
-    return members.select_related("municipality").prefetch_related("areas")
+    """Load each member with its municipality and its `area_slugs`, which exports need."""
+    # Prefetching would tie each member into a reference cycle, which stays in memory until garbage is collected.
+    slugs = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
+    return members.select_related("municipality").defer("search_vector").annotate(area_slugs=slugs)
 
 
 def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
@@ -69,7 +72,7 @@ def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
     for member in with_municipality_and_areas(members):
         computed = {
             "municipality": member.municipality and member.municipality.name_lt,
-            "areas": "|".join(area.slug for area in member.areas.all()),
+            "areas": "|".join(member.area_slugs),
             "phone": format_phone_compact(member.phone),
             "offers": join_phrases(member.offers, "|"),
             "seeks": join_phrases(member.seeks, "|"),

@@ -23,7 +23,6 @@ from members.directory.export import (
     format_phone_compact,
     member_rows,
     render_csv,
-    with_municipality_and_areas,
 )
 from members.import_export.billing_columns import (
     BILLING_EMAIL,
@@ -116,7 +115,7 @@ def translated_member_rows(members: QuerySet[Member], reader: User) -> Iterator[
         columns.append(BILLING_EMAIL)
     columns.append("language")
     yield [column_title(field_of_column(column)) for column in columns]
-    for member in with_municipality_and_areas(members):
+    for member in members.select_related("municipality").prefetch_related("areas"):
         formatted = {
             "status": member.get_status_display(),
             "kind": member.get_kind_display(),

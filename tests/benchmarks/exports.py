@@ -14,7 +14,7 @@ MEMBERS = ("usual",)
 AT_ONCE = 8
 FILES = ("/nariai/export.csv", "/nariai/export.json")
 PAGES = ("/", "/nariai/", "/nariai/aedilis/", "/nariai/?q=aedilis")
-MEMORY = 150  # The workers together may grow by this many MB, for buffers and memory that Python keeps for reuse.
+MEMORY = 80  # The workers together may grow by this many MB, for buffers and memory that Python keeps for reuse.
 
 
 def measure(bench: Bench) -> Iterator[Figure]:

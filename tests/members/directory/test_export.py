@@ -46,6 +46,13 @@ def test_the_file_holds_what_the_api_says_in_the_same_order(client, settings):
     assert json.loads(sent(client, "/nariai/export.json?kind=other")) == {"count": 0, "results": []}
 
 
+def test_a_members_areas_are_in_the_clusters_order(client):
+    areas = [Area.objects.create(slug=slug, position=place) for slug, place in (("a", 3), ("b", 1), ("c", 2))]
+    factories.member("Alfa").areas.set(areas)
+    assert ";b|c|a;" in sent(client, "/nariai/export.csv")
+    assert client.get("/api/v1/members/alfa").json()["areas"] == ["b", "c", "a"]
+
+
 @pytest.mark.parametrize("kind", ["csv", "json"])
 def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, kind):
     counts = []
