@@ -79,6 +79,12 @@ def test_lines_in_any_order_are_saved_after_the_review_and_then_found(desk, clie
         assert [card.member.name for card in client.get(f"/en/members/?{query}").context["cards"]] == [name]
 
 
+def test_a_name_that_is_added_after_translations_in_one_transaction_is_found(desk, lines):
+    save(desk, paste(desk, *lines))
+    Tag.objects.get(name_lt="pirtys").known_as("garinės")
+    assert [member.name for member in Member.objects.search("garinės")] == ["Alfa"]
+
+
 def test_faulty_lines_are_named_and_the_rest_is_kept(desk, numbers):
     pasted = [
         ("Gydykla.", "A spa."),
