@@ -275,6 +275,25 @@ def test_an_unknown_address_is_answered_without_the_database(client, menu_query_
     assert "Page not found" in markup(client.get("/en/none/"))
 
 
+@pytest.mark.parametrize(
+    ("path", "status", "english"),
+    [
+        ("/nariai/nera/?a", 404, ["/en/members/nera/?a"]),
+        ("/nariams/", 403, ["/en/for-members/"]),
+        ("/nera-tokio/", 404, []),
+    ],
+)
+def test_an_error_page_has_the_language_switch_if_its_path_is_known(client, applicant, path, status, english):
+    client.force_login(applicant)
+    response = client.get(path)
+    links = re.findall(r'<a href="([^"]+)" lang="en" hreflang', unescape(markup(response)))
+    assert (response.status_code, links) == (status, english)
+
+
+def test_a_request_that_is_refused_before_its_path_is_resolved_has_the_language_switch(anonymous):
+    assert '<a href="/en/" lang="en"' in markup(permission_denied(anonymous, PermissionDenied()))
+
+
 @pytest.mark.django_db
 def test_whoever_is_logged_in_is_not_told_to_log_in_for_an_unknown_address(client, applicant):
     advice = "tik prisijungus"
