@@ -1,4 +1,4 @@
-"""Write the snapshot of the released migrations, for `make snapshot`.
+"""Write the snapshot of the migrations, for `make snapshot`.
 
 The migrations run on a temporary PostgreSQL server, so the data of no portal can get into the snapshot.
 """
@@ -13,7 +13,6 @@ from pathlib import Path
 import django
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
-from django.db.migrations.loader import MigrationLoader
 
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.processes import find_server_binary
@@ -40,20 +39,6 @@ INSERT INTO public.public_mark DEFAULT VALUES;
 """
 
 
-def released_migrations() -> set[tuple[str, str]]:
-    """Return the app label and name of our released migrations and of all migrations of libraries."""
-    # This module imports models, so Django must be set up first.
-    from tests.released import surface
-
-    files = {line.split()[1] for line in surface.released() if line.startswith("migration ")}
-    released = set()
-    for key, migration in MigrationLoader(None).graph.nodes.items():
-        module = migration.__module__
-        if module.split(".")[0] not in surface.OURS or f"{module.replace('.', '/')}.py" in files:
-            released.add(key)
-    return released
-
-
 def dump(database_url: str, *options: str) -> str:
     """Return the database as an SQL script that the owner of an empty database can run in one transaction."""
     command = [find_server_binary("pg_dump"), "--no-owner", "--no-acl", "--inserts", *options, database_url]
@@ -75,16 +60,13 @@ def main() -> None:
         )
         django.setup()
         executor = MigrationExecutor(connection)
-        released = released_migrations()
-        whole_plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
-        plan = [(one, backwards) for one, backwards in whole_plan if (one.app_label, one.name) in released]
-        executor.migrate(targets=None, plan=plan)
+        executor.migrate(executor.loader.graph.leaf_nodes())
         with connection.cursor() as cursor:
             cursor.execute(REMOVE_OWN_VALUES)
         connection.close()
         script = dump(services.database_url) + CREATE_OWN_VALUES
     SNAPSHOT.write_bytes(gzip.compress(script.encode(), mtime=0))
-    print(f"Wrote {len(plan)} migrations to {SNAPSHOT}.")
+    print(f"Wrote {SNAPSHOT}.")
 
 
 if __name__ == "__main__":
