@@ -9,6 +9,7 @@ import threading
 from collections import defaultdict
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from types import SimpleNamespace
 from urllib.parse import urlsplit
 
 import django
@@ -36,9 +37,11 @@ from tests.benchmarks import (
     questions,
     soak,
     statement,
+    waiting,
 )
 from tests.benchmarks.figures import Figure, table, write
 from tests.benchmarks.visit import Browser
+from tests.released import COMMITS, PREVIOUS_VERSION
 from tests.support.processes import Inbox, database_url, smtp_server
 from tests.support.sql_statements import writing
 
@@ -113,6 +116,25 @@ def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
     for action in (*actions.EVERYDAY, actions.open_written_vote):
         action(stopwatch)
     assert len(stopwatch.times) == 9
+    assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY}
+
+
+def test_only_a_guarded_time_is_behind_when_it_is_slower_than_in_the_previous_release():
+    times = {
+        "ours": {"a log-in": 116, "the first start": 115, "a vote": 200, "a new action": 5},
+        "previous": {"a log-in": 100, "the first start": 100, "a vote": 100},
+    }
+    figures = list(waiting.compare(times.get, "ours", "previous", rounds=1))
+    assert [(figure.ratio, figure.ok) for figure in figures] == [(1.16, False), (1.15, True), (2, True), (None, True)]
+    assert figures[0].reference == f"version {PREVIOUS_VERSION}"
+
+
+def test_without_the_previous_releases_commit_the_times_stand_alone(monkeypatch):
+    monkeypatch.setitem(COMMITS, PREVIOUS_VERSION, "1" * 40)
+    monkeypatch.setattr(waiting, "measure_demo", lambda _bench: {waiting.MEMORY: 400})
+    monkeypatch.setattr(waiting, "measure_actions", lambda _bench: {"a log-in": 200})
+    figures = waiting.measure(SimpleNamespace(effort=bench.QUICK, note=print))
+    assert list(figures) == [Figure(waiting.MEMORY, 400, "MB"), Figure("a log-in", 200, "ms")]
 
 
 def test_what_the_portal_is_compared_with_reads_its_tables(portal):

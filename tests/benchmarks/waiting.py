@@ -1,7 +1,8 @@
-"""Benchmark of what people wait for, compared with an earlier commit that has its own packages and databases."""
+"""Benchmark of what people wait for, compared with the previous release, which has its own packages and databases."""
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -15,52 +16,69 @@ from tests.benchmarks import load
 from tests.benchmarks.actions import Stopwatch
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
+from tests.released import COMMITS, PREVIOUS_VERSION
 from tests.support.processes import eventually, free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, read_until_ready
 
 MEMBERS = ("small", "usual")
-BASELINE = "631a68a9"
 DEMO_ROUNDS_MAX = 3
 VISITS = 300
 MEMORY = "the demo's memory"
-# These figures may be at most this share of the baseline's.
-GOALS = {
-    "the first start": 0.9,
-    MEMORY: 0.9,
-    "a log-in": 0.7,
-    "opening a written vote": 0.7,
-    "an import's longest SQL statement": 0.3,
-}
+# As a guard against slowing down, these figures may be at most this share of the previous release's.
+GUARDED = ("the first start", MEMORY, "a log-in", "opening a written vote", "an import's longest SQL statement")
+GOALS = dict.fromkeys(GUARDED, 1.15)
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    effort = bench.effort
-    checkout = install_baseline(bench.folder / "baseline")
-    with Bench(effort, root=checkout, python=str(checkout / ".venv/bin/python")) as baseline:
-        baseline.prepare([effort.small, effort.usual])
-        yield from compare(measure_demo, bench, baseline, min(effort.rounds, DEMO_ROUNDS_MAX))
-        yield from compare(measure_actions, bench, baseline, effort.rounds)
+    rounds = bench.effort.rounds
+    with running_previous_release(bench) as previous:
+        yield from compare(measure_demo, bench, previous, min(rounds, DEMO_ROUNDS_MAX))
+        yield from compare(measure_actions, bench, previous, rounds)
 
 
 def compare(
-    measure_once: Callable[[Bench], dict[str, float]], bench: Bench, baseline: Bench, rounds: int
+    measure_once: Callable[[Bench], dict[str, float]], bench: Bench, previous: Bench | None, rounds: int
 ) -> Iterator[Figure]:
-    """Yield the medians of the rounds, in which the two versions take turns."""
+    """Yield the medians of the rounds, in which the two versions take turns. What only ours measures has no goal."""
     ours = []
     theirs = []
     for _round in range(rounds):
-        theirs.append(measure_once(baseline))
+        if previous:
+            theirs.append(measure_once(previous))
         ours.append(measure_once(bench))
-    for name in theirs[0]:
+    for name in ours[0]:
         value = median(one[name] for one in ours)
-        reference = median(one[name] for one in theirs)
         unit = "MB" if name == MEMORY else "ms"
-        yield Figure(name, value, unit, f"commit {BASELINE}", reference, ratio_at_most=GOALS.get(name))
+        if theirs and name in theirs[0]:
+            reference = median(one[name] for one in theirs)
+            yield Figure(name, value, unit, f"version {PREVIOUS_VERSION}", reference, ratio_at_most=GOALS.get(name))
+        else:
+            yield Figure(name, value, unit)
 
 
-def install_baseline(folder: Path) -> Path:
+@contextmanager
+def running_previous_release(bench: Bench) -> Iterator[Bench | None]:
+    """Yield None in a copy that lacks the release's commit, such as a shallow clone or an unpacked archive."""
+    commit = COMMITS[PREVIOUS_VERSION]
+    if not has_commit(commit):
+        bench.note(f"this copy lacks the commit of version {PREVIOUS_VERSION}, so nothing is compared with it")
+        yield None
+        return
+    checkout = install_commit(commit, bench.folder / "previous")
+    with Bench(bench.effort, root=checkout, python=str(checkout / ".venv/bin/python")) as previous:
+        previous.prepare([bench.effort.small, bench.effort.usual])
+        yield previous
+
+
+def has_commit(commit: str) -> bool:
+    if not shutil.which("git") or not (ROOT / ".git").exists():
+        return False
+    return subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, capture_output=True).returncode == 0
+
+
+def install_commit(commit: str, folder: Path) -> Path:
     subprocess.run(["git", "clone", "--quiet", "--no-checkout", ROOT, folder], check=True)
-    subprocess.run(["git", "checkout", "--quiet", BASELINE], cwd=folder, check=True)
+    subprocess.run(["git", "checkout", "--quiet", commit], cwd=folder, check=True)
     install = [
         "make",
         "--silent",

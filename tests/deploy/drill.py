@@ -13,10 +13,11 @@ from urllib.parse import urlsplit
 import pytest
 
 from tests.deploy.machine import Machine, lacking, machine
+from tests.released import COMMITS
 
 ROOT = Path(__file__).resolve().parents[2]
 HOST = "klasteris.example.org"
-RELEASED = {"1.0.0": "6d153ee", "1.5.0": "97029e29"}
+RELEASED = {version: COMMITS[version] for version in ("1.0.0", "1.5.0")}
 # This replaces deploy/environment, which spends a minute downloading from PyPI, and reuses the tests' packages. The
 # redis package also needs async_timeout on Debian 12's Python.
 ENVIRONMENT = """#!/bin/sh

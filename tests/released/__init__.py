@@ -1,8 +1,7 @@
 """Tests that everything from earlier releases keeps working.
 
 `surface.txt` lists everything that users and programs rely on in any release. Each archive is a backup made by a
-release. Version 1.0.0 is commit 6d153ee, 1.1.0 is cc07788b, 1.2.0 is 755527aa, 1.3.0 is 4994e8cd, 1.4.0 is c384f7b6,
-and 1.5.0 is 97029e29. Commit cc07788b still called itself 1.0.0, and so does the manifest of its archive.
+release. The commit of 1.1.0 still called itself 1.0.0, and so does the manifest of its archive.
 `member_lists/` has untidy files that a release has imported.
 
 At a release, run `python -m tests.released` to add the new entries to the surface, and then `make snapshot`. If there
@@ -13,6 +12,16 @@ are new tables or columns, make another archive:
     xz -dc tests/released/1.5.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
     manage.py backup /tmp/new                            # after using the new features; then compress with xz -9
 
-Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, let `tests/deploy/drill.py`
-upgrade from it.
+Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, add its commit below, and let
+`tests/deploy/drill.py` upgrade from it.
 """
+
+COMMITS = {
+    "1.0.0": "6d153ee",
+    "1.1.0": "cc07788b",
+    "1.2.0": "755527aa",
+    "1.3.0": "4994e8cd",
+    "1.4.0": "c384f7b6",
+    "1.5.0": "97029e29",
+}
+PREVIOUS_VERSION = list(COMMITS)[-1]
