@@ -407,8 +407,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         raise Http404
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
-        if request.method == "POST":
-            self.lock(object_id)
+        self.lock_on_post(request, object_id)
         return super().delete_view(request, object_id, extra_context)
 
     def render_ahead(self, request: HttpRequest) -> None:
@@ -416,6 +415,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         for field in self.opts.concrete_fields:
             if isinstance(field, FormattedField):
                 field.profile.render_ahead(request.POST, field.name)
+
+    def lock_on_post(self, request: HttpRequest, object_id: str | None = None) -> None:
+        if request.method == "POST":
+            self.lock(object_id)
 
     def lock(self, object_id: str | None) -> None:
         """Lock the record's row, so that concurrent saves run one after the other (see `EditForm`).
@@ -435,15 +438,13 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
         `step` is the form class that defines the action.
         """
-        data = None
         files = None
         if request.method == "POST":
-            data = request.POST
             files = step.read(request.FILES)
             self.lock(str(pk))
         record = self.get_editable_or_404(request, pk)
         initial = {name: value for name, value in request.GET.items() if name in step.from_address}
-        return self.run_step(request, step(data, files, record=record, initial=initial))
+        return self.run_step(request, step(submitted_data(request), files, record=record, initial=initial))
 
     def run_step(self, request: HttpRequest, step: Step) -> HttpResponse:
         """Perform the action that the form `step` defines and redirect, or else show its confirmation page.

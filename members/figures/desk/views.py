@@ -56,8 +56,7 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
 
 
 def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    if request.method == "POST":
-        member_admin.lock(None)
+    member_admin.lock_on_post(request)
     step = AskForFigures(submitted_data(request), chosen_year_or_404(request), logged_in_user_or_403(request))
     return member_admin.run_step(request, step)
 
@@ -76,8 +75,7 @@ def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: 
 def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show the chosen year's figures, or save the edited ones. If any of them is refused, none is saved."""
     year = chosen_year_or_404(request)
-    if request.method == "POST":
-        member_admin.lock(None)
+    member_admin.lock_on_post(request)
     rows = figures_by_member(year)
     missing = [figures for figures in rows if figures.answered_at is None]
     shows_missing = request.GET.get("show") == MISSING

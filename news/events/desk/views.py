@@ -63,8 +63,7 @@ def add_participant_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
     """Put the posted person on the event's list, or else show the overview with the form for that open."""
     if not request.user.is_authenticated:
         raise PermissionDenied
-    if request.method == "POST":
-        post_admin.lock(str(pk))
+    post_admin.lock_on_post(request, str(pk))
     post = post_admin.get_editable_or_404(request, pk)
     step = AddAttendee(submitted_data(request), record=post)
     obstacle = step.obstacle(post)
