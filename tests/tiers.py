@@ -1,13 +1,14 @@
 """A pytest plugin that chooses the quick or the slow tier, and says in one line what was skipped."""
 
 from collections import Counter
+from functools import cache
 from pathlib import Path
 
 import pytest
 
 TESTS = Path(__file__).parent
 # The quick tier: the main job, the table of permissions, the released surface and the core rules of each feature.
-QUICK = [
+QUICK = {
     TESTS / name
     for name in (
         "journeys/test_story.py",
@@ -56,7 +57,7 @@ QUICK = [
         "news/test_members_only.py",
         "news/test_post_queries.py",
     )
-]
+}
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -73,8 +74,9 @@ def pytest_configure(config: pytest.Config) -> None:
         options.markexpr = {"quick": "not slow", "slow": "slow"}[options.tier]
 
 
+@cache
 def is_listed_as_quick(path: Path) -> bool:
-    return any(path.is_relative_to(listed) for listed in QUICK)
+    return any(place in QUICK for place in (path, *path.parents))
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

@@ -20,7 +20,6 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit, urlunsplit
 from weakref import WeakSet
 
-import boto3
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import SMTP
 from django.conf import settings
@@ -137,8 +136,10 @@ def database_url() -> str:
 @contextmanager
 def s3_bucket():
     """Run an S3 server with an empty bucket on localhost during the block and yield its STORAGE_URL."""
+    # These are imported late, because that takes over a second.
+    import boto3
     from moto.s3.models import s3_backends
-    from moto.server import ThreadedMotoServer  # This is imported late because the import takes a second.
+    from moto.server import ThreadedMotoServer
 
     logging.getLogger("werkzeug").setLevel(logging.WARNING)  # Werkzeug would log every request.
     server = ThreadedMotoServer("127.0.0.1", 0, verbose=False)
@@ -179,6 +180,8 @@ class Worker:
         }
         schedule = ["--beat", "--schedule", str(log.with_suffix(".schedule"))] if beat else []
         command = [sys.executable, "-m", "celery", "-A", "cluster_portal", "worker", "--pool", "solo", "-l", "info"]
+        # The worker would otherwise wait a second for others to answer.
+        command += ["--without-mingle", "--without-gossip"]
         with log.open("ab") as output:
             self.process = subprocess.Popen(
                 [*command, *schedule],

@@ -1,5 +1,6 @@
 """Tests of the pages that turn meetings on, record one, add its minutes and take a record back."""
 
+from copy import deepcopy
 from datetime import timedelta
 
 import pytest
@@ -22,10 +23,16 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 PAGE = reverse_lazy("admin:applications_application_meeting")
 
 
+@pytest.fixture(scope="module", autouse=True)
+def submitted(cast, module_rows):
+    with module_rows():
+        return [factories.submitted(cast.applicant, name=name) for name in ("Alfa", "Beta", "Gama")]
+
+
 @pytest.fixture
-def three(applicant):
+def three(submitted):
     meetings.adopt("both")
-    return [factories.submitted(applicant, name=name) for name in ("Alfa", "Beta", "Gama")]
+    return deepcopy(submitted)
 
 
 def preview(desk, three, **changed):

@@ -1,5 +1,6 @@
 """Tests of the time between approval and admission."""
 
+from copy import deepcopy
 from datetime import timedelta
 
 import pytest
@@ -29,10 +30,16 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 IBAN = "LT12 1000 0111 0100 1000"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def decided(cast, module_rows):
+    with module_rows():
+        meetings.adopt("both")
+        return meetings.decide(factories.submitted(cast.applicant, name="Alfa"), cast.coordinator)
+
+
 @pytest.fixture
-def approved(applicant, coordinator):
-    meetings.adopt("both")
-    return meetings.decide(factories.submitted(applicant, name="Alfa"), coordinator)
+def approved(decided):
+    return deepcopy(decided)
 
 
 @pytest.fixture

@@ -1,5 +1,6 @@
 """Tests of matching a statement's entries with the fees, and of saving them, without the page."""
 
+from copy import deepcopy
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
@@ -82,10 +83,16 @@ def owed(*fees):
     return [ledger.balance(one.member) for one in fees]
 
 
+@pytest.fixture(scope="module")
+def shared_fee(module_rows):
+    with module_rows():
+        fee_settings()
+        return asked(factories.member("UAB „Žalia plokštė“", company_code="110053842"), invoice_number="SF A-0042")
+
+
 @pytest.fixture
-def first():
-    fee_settings()
-    return asked(factories.member("UAB „Žalia plokštė“", company_code="110053842"), invoice_number="SF A-0042")
+def first(shared_fee):
+    return deepcopy(shared_fee)
 
 
 def test_only_the_whole_number_of_a_notice_is_sure(first):
