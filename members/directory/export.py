@@ -63,7 +63,9 @@ def with_municipality_and_areas(members: QuerySet[Member]) -> QuerySet[Member]:
     """Load each member with its municipality and its `area_slugs`, which exports need."""
     # Prefetching would tie each member into a reference cycle, which stays in memory until garbage is collected.
     slugs = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
-    return members.select_related("municipality").defer("search_vector").annotate(area_slugs=slugs)
+    members = members.select_related("municipality").defer("search_vector")
+    # The type checker objects because the model declares the annotation's type.
+    return members.annotate(area_slugs=slugs)  # type: ignore[no-redef]
 
 
 def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
