@@ -83,7 +83,7 @@ def owed(*fees):
     return [ledger.balance(one.member) for one in fees]
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="module", autouse=True)
 def shared_fee(module_rows):
     with module_rows():
         fee_settings()
