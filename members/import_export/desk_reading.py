@@ -7,16 +7,19 @@ from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.typed_lists import ASIDE, BREAK, split_phrases_to_fit
 from cluster_portal.country.lt.names import short_and_legal_names
 from members.import_export.billing_columns import FEE_CLASS, field_of_column
-from members.import_export.rows import Line, ParsedRow, Texts
+from members.import_export.rows import ParsedRow, Texts
 from members.models import Member
 from members.models.organisation import TAG_LENGTH
 
 # Up to this many unknown choices in a column are taken for typos, and corrected one by one.
 TYPOS_MAX = {"areas": 3, "kind": 3, FEE_CLASS: 0}
 TEXT_COLUMNS = ("summary_lt", "description_lt")
-# A final full stop proves nothing, because many lists have one. A verb or a second sentence does.
-VERB = re.compile(r"^(?:mes )?\w{3,}[aio]m(?:e|ės) |\b(?:yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
-SECOND_SENTENCE = re.compile(r"\w{5}[.!] [A-ZĄČĘĖĮŠŲŪŽ]")
+# „Gaminame …“ (we make) needs no full stop to be a sentence.
+FIRST_PERSON = re.compile(r"(we|\w{3,}[aio]me) ", re.IGNORECASE)
+# The full stop of an abbreviation, as in „ir kt.“, does not count.
+FINAL_STOP = re.compile(r"(?<=[^\s.]{4})[.!]$")
+# The items of a list seldom have more words than this.
+ITEM_WORDS_MAX = 3
 # An item of a list whose brackets hold a comma.
 ITEM_WITH_BRACKETS = re.compile(r"(?:^|(?<=, ))[^,()]+\([^,()]+,[^()]+\)[^,()]*(?=, |$)")
 
@@ -29,18 +32,16 @@ def name_by_legal_name(cells: Texts) -> Texts:
     return cells | {"name": name}
 
 
-def keep_brackets_whole(cells: Texts) -> Texts:
-    """Quote an offer or a need such as „masažai (veido, kūno)“, so that its comma does not split it."""
-    quoted = {}
-    for column in ("offers", "seeks"):
-        cell = cells.get(column, "")
-        # With these marks, `split_phrases` decides by itself which commas separate.
-        if re.search(f'"|{BREAK}|, {ASIDE}', cell) or is_sentence(cell):
-            continue
-        quoted_cell = ITEM_WITH_BRACKETS.sub(r'"\g<0>"', cell)
-        if quoted_cell != cell and not is_sentence(quoted_cell):
-            quoted[column] = quoted_cell
-    return cells | quoted
+def tidy_list(cell: str) -> str:
+    """Drop a list's final full stop, and quote an item such as „masažai (veido, kūno)“ so that it is not split."""
+    cell = FINAL_STOP.sub("", cell)
+    # With these marks, `split_phrases` decides by itself which commas separate.
+    if re.search(f'"|{BREAK}|, {ASIDE}', cell):
+        return cell
+    quoted = ITEM_WITH_BRACKETS.sub(r'"\g<0>"', cell)
+    if any(len(phrase) > TAG_LENGTH for phrase in split_phrases_to_fit(quoted, TAG_LENGTH)):
+        return cell
+    return quoted
 
 
 def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:
@@ -58,23 +59,24 @@ def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:
     return unknown
 
 
-def is_sentence(cell: str) -> bool:
-    """Return whether a cell of products or services is prose, which would lose words or sense as a list."""
-    if VERB.search(cell) or SECOND_SENTENCE.search(cell):
+def holds_sentences(cells: list[str]) -> bool:
+    """Guess whether a column of products or services has sentences, and not lists.
+
+    Over a third of its cells suffice, because a list reads well as a summary, but pieces of a sentence make no offers.
+    """
+    return 3 * sum(map(_looks_like_sentence, cells)) > sum(map(bool, cells))
+
+
+def _looks_like_sentence(cell: str) -> bool:
+    phrases = split_phrases_to_fit(cell, TAG_LENGTH)
+    # Many lists end in a full stop too, but their items are several and short.
+    has_short_items = len(phrases) > 1 and all(len(phrase.split()) <= ITEM_WORDS_MAX for phrase in phrases)
+    if FINAL_STOP.search(cell) and (":" in cell or not has_short_items):
         return True
     # In a list with semicolons or lines, one long item does not make the others prose.
-    is_running_text = not re.search(BREAK, cell)
-    return is_running_text and any(len(phrase) > TAG_LENGTH for phrase in split_phrases_to_fit(cell, TAG_LENGTH))
-
-
-def take_sentences_from_offers(rows: list[ParsedRow]) -> dict[Line, str]:
-    """Skip the sentences in the column of offers, and return them by line. Its empty cells then erase no offers."""
-    sentences = {row.line: row.cells["offers"] for row in rows if is_sentence(row.cells.get("offers", ""))}
-    if sentences:
-        for row in rows:
-            if row.line in sentences or not row.cells["offers"]:
-                row.skip("offers")
-    return sentences
+    if not re.search(BREAK, cell) and any(len(phrase) > TAG_LENGTH for phrase in phrases):
+        return True
+    return bool(FIRST_PERSON.match(cell))
 
 
 def place_sentence(sentence: str, row: ParsedRow, member: Member) -> bool:

@@ -23,16 +23,25 @@ from members.import_export.billing_columns import (
     load_chosen_classes,
     save_billing_column,
 )
+from members.import_export.categories import add_offers
 from members.import_export.desk_reading import (
-    keep_brackets_whole,
+    holds_sentences,
     name_by_legal_name,
     place_sentence,
     skip_unknown_choices,
-    take_sentences_from_offers,
+    tidy_list,
 )
 from members.import_export.downloads import is_members_download
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
-from members.import_export.rows import CellParser, Line, ParsedRow, find_suspended_lines, split_member_rows
+from members.import_export.rows import (
+    CATEGORY,
+    CellParser,
+    Line,
+    ParsedRow,
+    Texts,
+    find_suspended_lines,
+    split_member_rows,
+)
 from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member, Municipality
 from members.organisation.forms import validate_joining_date
@@ -71,6 +80,7 @@ class Importer:
         leave_out_unreadable: bool = False,
         corrections: Mapping[Line, dict[str, str]] | None = None,
         at_desk: bool = False,
+        has_sentences: bool | None = None,
     ) -> None:
         """Validate the rows of a member list and work out what they change, without saving anything.
 
@@ -79,7 +89,7 @@ class Importer:
         `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
         `corrections` has texts by line and member field, which are read instead of the file's. With `at_desk`,
         `desk_reading.py` applies, and a file without municipalities gives a member that has none, or has moved, the one
-        that its address names.
+        that its address names. `has_sentences` overrides the desk's guess about the column of offers.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
@@ -97,8 +107,9 @@ class Importer:
         # One effect for each row that changes something.
         self.effects: list[RowEffect] = []
         self.unchanged = 0
-        # The names of the members that have no room for the sentence in their column of offers.
+        # The names of the members that have no room for the sentence in their column of offers, or for a category.
         self.without_room: list[str] = []
+        self.without_category: list[str] = []
         # The line and column of each formula error in a member's row.
         self.skipped_cells: list[tuple[Line, str]] = []
         # The values that are left out, or that would be with `leave_out_unreadable`.
@@ -106,8 +117,10 @@ class Importer:
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        self.sentences: dict[Line, str] = {}
         if at_desk:
-            member_rows = [(line, keep_brackets_whole(name_by_legal_name(cells))) for line, cells in member_rows]
+            member_rows = [(line, name_by_legal_name(cells)) for line, cells in member_rows]
+            self._read_offers_and_needs(member_rows, has_sentences, is_download=is_members_download(titles))
         if corrections:
             member_rows = [(line, cells | corrections.get(line, {})) for line, cells in member_rows]
         self.suspended_lines = find_suspended_lines(titles, rows)
@@ -115,9 +128,6 @@ class Importer:
         failed = {(line, columns[index]) for line, index in failed_cells}
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
         self.unknown_choices = skip_unknown_choices(parsed_rows) if at_desk else {}
-        self.sentences: dict[Line, str] = {}
-        if at_desk and not is_members_download(titles):
-            self.sentences = take_sentences_from_offers(parsed_rows)
         self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
         self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
         names = {row.line: [row.values.get("name", ""), row.values.get("legal_name", "")] for row in parsed_rows}
@@ -189,6 +199,18 @@ class Importer:
         code = clean_code(cells.get("company_code", ""))
         return self.index.has_name(name) or name.casefold() in self.index.by_bare_name or code in self.index.by_code
 
+    def _read_offers_and_needs(
+        self, rows: list[tuple[Line, Texts]], has_sentences: bool | None, *, is_download: bool
+    ) -> None:
+        """Move a column of sentences out of the rows, so that it erases no offers, and tidy the lists that remain."""
+        if has_sentences is None and not is_download:
+            has_sentences = holds_sentences([cells.get("offers", "") for _line, cells in rows])
+        for line, cells in rows:
+            if has_sentences:
+                self.sentences[line] = cells.pop("offers", "")
+            for column in {"offers", "seeks"}.intersection(cells):
+                cells[column] = tidy_list(cells[column])
+
     def parse_row(self, line: Line, cells: dict[str, str]) -> ParsedRow:
         row = ParsedRow(line, cells, values={}, errors={})
         for column, cell in cells.items():
@@ -208,12 +230,13 @@ class Importer:
         matches = self.index.find(*row.name_and_code)
         is_new = not matches
         member = Member() if is_new else matches[0]
-        if row.line in self.sentences and not place_sentence(self.sentences[row.line], row, member):
+        if self.sentences.get(row.line) and not place_sentence(self.sentences[row.line], row, member):
             self.without_room.append(row.cells["name"])
         values = dict(row.values)
         areas = values.pop("areas", None)
         billing_email = values.pop(BILLING_EMAIL, None)
         fee_class = values.pop(FEE_CLASS, None)
+        categories = values.pop(CATEGORY, [])
         if values.get("language") == "":
             # Every member has a language, so an empty cell cannot erase it.
             del values["language"]
@@ -229,6 +252,9 @@ class Importer:
         old_values = {column: getattr(member, column) for column in values}
         if errors := self.set_valid_fields(member, row, values, old_values):
             return errors
+        old_values.setdefault("offers", member.offers)
+        if not add_offers(member, categories):
+            self.without_category.append(member.name)
 
         changes = changed_fields(member, old_values, areas, is_new=is_new)
         old_billing_email = self.billing_emails.get(member.pk, "")

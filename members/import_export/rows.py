@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
-from functools import cached_property, partial
+from functools import cache, cached_property, partial
 from typing import Any
 
 from django.conf import settings
@@ -18,18 +18,20 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import AddressField, unaccented_lower_words
-from cluster_portal.base.text.typed_lists import split_phrases_to_fit
+from cluster_portal.base.text.typed_lists import split_phrases, split_phrases_to_fit
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates, parse_year_or_month
 from cluster_portal.country.lt.names import collapse_whitespace
 from cluster_portal.country.lt.places import Places
 from members.import_export.billing_columns import BILLING_EMAIL, FEE_CLASS
 from members.import_export.downloads import is_members_download
-from members.models import Area, FeeClass, Kind, Municipality
+from members.models import Area, FeeClass, Kind, Municipality, Tag
 from members.models.organisation import TAG_LENGTH
 from members.models.places import find_municipality_by_name
 from members.organisation.forms import TagsField
 
+# This column is no field of a member. Its values are added to the offers.
+CATEGORY = "category"
 # No name, address or number is longer than this. It also limits the text that the patterns have to search.
 TEXT_LENGTH_MAX = 300
 LEGAL_FORM = re.compile(r"\b(?i:UAB|AB|MB|VšĮ|VĮ|IĮ|Ltd|GmbH|SIA|OÜ)\b")
@@ -307,6 +309,13 @@ def parse_tags(cell: str) -> list[str]:
     return TagsField(required=False).clean(split_phrases_to_fit(cell, TAG_LENGTH))
 
 
+def parse_categories(cell: str) -> list[str]:
+    """Return the cell's categories by the names under which they are stored, so that a second import adds nothing."""
+    names = split_phrases(cell)
+    stored = {name: tag.name_lt for name, tag in Tag.meant_by(names).items()}
+    return [stored.get(name, name) for name in names]
+
+
 def split_phones(cell: str) -> list[str]:
     """Return the parts of the cell that have enough digits to be phone numbers. A fax comes last."""
     parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)
@@ -356,6 +365,7 @@ class CellParser:
             "areas": self.parse_areas,
             "offers": parse_tags,
             "seeks": parse_tags,
+            CATEGORY: cache(parse_categories),
             "founded": self.parse_year,
             "employees": self.parse_integer,
             "joined_on": self.parse_date,
@@ -369,7 +379,7 @@ class CellParser:
         """
         if column not in self.readers:
             return cell
-        if len(cell) > TEXT_LENGTH_MAX and column not in ("name", "areas", "offers", "seeks"):
+        if len(cell) > TEXT_LENGTH_MAX and column not in ("name", "areas", "offers", "seeks", CATEGORY):
             raise several_values_error(f"{cell[:50]}…")
         return self.readers[column](cell)
 

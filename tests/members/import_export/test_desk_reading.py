@@ -5,11 +5,11 @@ from django.utils import timezone
 
 from members.fees.yearly_amounts import suggest_yearly_fees
 from members.import_export.column_titles import match_titles_to_fields, propose_fields
-from members.import_export.desk_reading import is_sentence
+from members.import_export.desk_reading import holds_sentences
 from members.models import Area, Billing, FeeClass, Member
 from tests.support import factories
 from tests.support.markup import markup
-from tests.support.members.import_export import PAGE, cells_to_check, choose, load, press
+from tests.support.members.import_export import cells_to_check, choose, load, press, preview
 
 pytestmark = pytest.mark.django_db
 SENTENCE = "Garso įrašų studija: filmų ir žaidimų įgarsinimas bei suvedimas, įrangos nuoma."
@@ -21,16 +21,6 @@ CLASSES = "name;Mokesčio grupė\nUAB Alfa;mokslo  įstaiga\nUAB Beta;Įmonė\nU
 def exempt():
     FeeClass.objects.create(name_lt="Įmonė", amount=300, from_employees=0)
     return FeeClass.objects.create(name_lt="Mokslo įstaiga", amount=0)
-
-
-def preview(desk, content):
-    """Upload the list, and accept the proposed columns if the desk asks."""
-    page = choose(desk, content)
-    if not page.context["is_matching"]:
-        return page
-    fields = page.context["form"].fields
-    proposed = {name: field.initial for name, field in fields.items() if field.valid_value(field.initial)}
-    return desk.post(PAGE, {"match": "", **proposed}, follow=True)
 
 
 @pytest.mark.parametrize(
@@ -50,11 +40,11 @@ def test_proposed_columns(titles, proposed):
     ("cell", "expected"),
     [
         (SENTENCE.rstrip("."), True),
-        ("Gydome nugarą.\nTurime baseiną.", True),
+        ("Gydome nugarą, atliekame masažus", True),
         ("Šeimos viešbutis. Pirtis.", True),
-        ("Klinika teikia chirurgijos, odontologijos paslaugas", True),
-        ("Metalo konstrukcijų gamyba ir montavimas, dažymas.", False),
-        ("Gydome nugaros skausmą, atliekame masažus.", True),
+        ("Trys studijos: įgarsinimas, suvedimas.", True),
+        ("Kostiumai kino, teatro ir televizijos projektams.", True),
+        ("Metalo konstrukcijų gamyba ir montavimas, dažymas", False),
         ("Tekinimas, frezavimas, suvirinimas.", False),
         ("Masažai, pirtys ir kt.", False),
         ("Nakvynė; pirtys.", False),
@@ -63,7 +53,29 @@ def test_proposed_columns(titles, proposed):
     ],
 )
 def test_a_sentence_is_told_from_a_list(cell, expected):
-    assert is_sentence(cell) is expected
+    assert holds_sentences([cell, ""]) is expected
+
+
+@pytest.mark.parametrize(
+    ("lists", "switches", "stored"),
+    [
+        (1, False, ("Nakvynė, pirtys.", [])),
+        (1, True, ("", ["Nakvynė", "pirtys"])),
+        (2, False, ("", ["Nakvynė", "pirtys"])),
+        (2, True, ("Nakvynė, pirtys.", [])),
+    ],
+)
+def test_a_whole_column_is_read_in_one_way_which_the_coordinator_can_switch(desk, lists, switches, stored):
+    rows = "".join(f"UAB Narys {number};Nakvynė, pirtys.\n" for number in range(lists))
+    page = preview(desk, f"name;Produktai\nUAB Alfa;{SENTENCE}\n{rows}")
+    if switches:
+        press(desk, page, "reread")
+        # A double click switches only once.
+        page = press(desk, page, "reread")
+    assert f"„Produktai“ skaitomas kaip {'sakiniai' if stored[0] else 'sąrašai'}" in markup(page)
+    press(desk, page)
+    assert Member.objects.values_list("summary_lt", "offers").get(name="Narys 0") == stored
+    assert "filmų ir žaidimų" in "".join(Member.objects.values_list("summary_lt", "description_lt").get(name="Alfa"))
 
 
 def test_a_sentence_fills_the_first_empty_text_that_holds_it_and_is_found(desk):
@@ -71,13 +83,12 @@ def test_a_sentence_fills_the_first_empty_text_that_holds_it_and_is_found(desk):
     content = f"name;Paslaugos\nAlfa;{SENTENCE}\nBeta;{SENTENCE}\nDelta;{LONG}\nGama;nakvynė, pirtys\n"
     page = preview(desk, content)
     assert cells_to_check(page) == []
-    assert "sakiniai neskaidomi" in markup(page)
     press(desk, page)
     assert list(Member.objects.order_by("name").values_list("summary_lt", "description_lt", "offers")) == [
         ("Savi žodžiai.", SENTENCE, ["garsas"]),
         (SENTENCE, "", []),
         ("", LONG, []),
-        ("", "", ["nakvynė", "pirtys"]),
+        ("nakvynė, pirtys", "", []),
     ]
     assert desk.get("/api/v1/members?q=įgarsinimas").json()["count"] == 3
     assert preview(desk, content).context["upload"].outcome["changes"] == []
@@ -92,8 +103,9 @@ def test_a_column_of_sentences_never_replaces_what_members_have_written(desk):
 
 
 def test_a_list_with_a_long_item_is_also_proposed_as_the_description(desk):
-    press(desk, preview(desk, f'name;Paslaugos\nUAB Alfa;"Nuoma; {SENTENCE}"\n'))
-    assert Member.objects.values_list("offers", "description_lt").get() == (["Nuoma"], f"Nuoma; {SENTENCE}")
+    cell = f"Nuoma; {SENTENCE.rstrip('.')}"
+    press(desk, preview(desk, f'name;Paslaugos\nUAB Alfa;"{cell}"\n'))
+    assert Member.objects.values_list("offers", "description_lt").get() == (["Nuoma"], cell)
 
 
 @pytest.mark.parametrize(

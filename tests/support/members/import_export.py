@@ -16,6 +16,16 @@ def choose(desk, content: bytes | str, name: str = "nariai.csv") -> Any:
     return desk.post(PAGE, {"file": file, "choose": ""}, follow=True)
 
 
+def preview(desk, content):
+    """Upload the list, and accept the proposed columns if the desk asks."""
+    page = choose(desk, content)
+    if not page.context["is_matching"]:
+        return page
+    fields = page.context["form"].fields
+    proposed = {name: field.initial for name, field in fields.items() if field.valid_value(field.initial)}
+    return desk.post(PAGE, {"match": "", **proposed}, follow=True)
+
+
 def press(desk, page, button: str = "import", typed: dict[str, str] | None = None) -> Any:
     """Send the form of the preview `page`. `typed` has new values for its cells, by names such as "2-joined_on"."""
     cells = {cell["field_name"]: cell["value"] for cell in page.context["upload"].outcome.get("cells", [])}
