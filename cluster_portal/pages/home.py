@@ -18,9 +18,15 @@ from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from cluster_portal.pages.key_figures import active_members_to_count, key_figures
-from members.directory.facets import groups_fit_members
+from members.directory.facets import groups_fit_members, offers_worth_a_filter
 from members.directory.offers_and_needs import tags_by_frequency
-from members.directory.tags import ShownTag, deduplicate_by_name, translate_tags, without_redundant_tags
+from members.directory.tags import (
+    ShownTag,
+    deduplicate_by_name,
+    english_names_on_page,
+    translate_tags,
+    without_redundant_tags,
+)
 from members.models import Member
 from members.models.tags import TagGroup
 from members.permissions import may_read_for_members
@@ -81,12 +87,17 @@ def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
     """Render the home page's shared parts. They show members-only posts too if the page `is_for_member`."""
     cluster = identity()
     members = active_members_to_count()
-    chips = tags_by_frequency([member.offers for member in members], [member.seeks for member in members])[:CHIPS_SHOWN]
+    offered = [member.offers for member in members]
+    english = english_names_on_page()
+    all_groups = list(TagGroup.objects.with_members().with_offers())
+    listed = offers_worth_a_filter(offered, all_groups, english)
+    by_frequency = tags_by_frequency(offered, [member.seeks for member in members])
+    chips = [name for name in by_frequency if name in listed][:CHIPS_SHOWN]
     foremost = _featured_members()
     names = {*chips, *(name for member in foremost for name in member.offers)}
-    tags = {tag.value: tag for tag in translate_tags(names)}
+    tags = {tag.value: tag for tag in translate_tags(names, english)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
-    groups = _tag_groups_with_members([member.offers for member in members])
+    groups = _groups_to_show(all_groups, offered)
     context = {
         "cluster": cluster,
         "lead": first_words(first_sentence, LEAD_WORDS),
@@ -139,14 +150,13 @@ def _capitalise_tag(tag: ShownTag) -> ShownTag:
     return tag._replace(name=capfirst(tag.name))
 
 
-def _tag_groups_with_members(offered: list[list[str]]) -> list[TagGroup]:
-    """Return the groups that have members, in the vocabulary's order. `offered` has each member's offers.
+def _groups_to_show(groups: list[TagGroup], offered: list[list[str]]) -> list[TagGroup]:
+    """Return these groups, which have members. `offered` has each member's offers.
 
     Return none if the members are few, or if their offers do not fill a row of groups. Their own tiles then say more.
     """
     if len(offered) < MEMBERS_SHOWN:
         return []
-    groups = list(TagGroup.objects.with_members())
     if len(groups) < GROUPS_IN_A_ROW or not groups_fit_members([group.member_count for group in groups], offered):
         return []
     return groups

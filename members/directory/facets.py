@@ -1,6 +1,8 @@
 """What the directory's filters know of all members and groups. No search changes it, so it is cached."""
 
+from collections import Counter
 from collections.abc import Iterable
+from itertools import chain
 from typing import NamedTuple
 
 from django.contrib.postgres.aggregates import ArrayAgg
@@ -8,6 +10,7 @@ from django.db.models import Q
 
 from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.page_cache.parts import cached_part
+from members.directory.tags import EnglishNames, merge_namesakes, with_namesakes
 from members.models import Area, County, Member, Municipality, TagGroup
 
 # The parameters whose choices are in the database, each with its model and the field that has the value.
@@ -44,6 +47,13 @@ def facets_of_members() -> dict[int, Facets]:
 def groups_by_slug() -> dict[str, TagGroup]:
     """Return all the groups of the vocabulary in their order, each with the offers in it."""
     return {group.slug: group for group in TagGroup.objects.with_offers()}
+
+
+def offers_worth_a_filter(offered: list[list[str]], groups: Iterable[TagGroup], english: EnglishNames) -> set[str]:
+    """Return the offers that are in a group, or that several members have. `offered` has each member's offers."""
+    counts = Counter(chain.from_iterable(merge_namesakes(offered, english)))
+    shared = {name for name, count in counts.items() if count > 1}
+    return with_namesakes(shared.union(*(group.offers for group in groups)), english)
 
 
 def groups_fit_members(member_counts: Iterable[int], offered: list[list[str]]) -> bool:

@@ -12,7 +12,7 @@ from django.utils.safestring import SafeString, mark_safe
 from cluster_portal.country.lt.sorting import sort_key
 from members.directory.facets import Facets
 from members.directory.query import TITLES, DirectoryQuery
-from members.directory.tags import ShownTag, disambiguate_tag_names, translate_tags
+from members.directory.tags import ShownTag, disambiguate_tag_names, merge_namesakes, translate_tags
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -110,12 +110,14 @@ def count_members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
         members = wanted.facets_of_matching_members(ignoring=own_condition)
         if name == "group":
             counts[name] = count_members_by_group(wanted, [member.offers for member in members])
+        elif name in ("offers", "seeks"):
+            lists = [getattr(member, name) for member in members]
+            merged = merge_namesakes(lists, wanted.english_tag_names, preferred=getattr(wanted, name))
+            counts[name] = Counter(chain.from_iterable(merged))
         else:
             counts[name] = _count_members_by_value(name, members)
-    # Within a group, only its own offers narrow the list down.
-    if wanted.group:
-        listed = wanted.offers_in_groups.union(wanted.offers)
-        counts["offers"] = Counter({name: count for name, count in counts["offers"].items() if name in listed})
+    listed = wanted.offers_to_list.union(wanted.offers)
+    counts["offers"] = Counter({name: count for name, count in counts["offers"].items() if name in listed})
     return counts
 
 
@@ -137,8 +139,7 @@ def _count_members_by_value(name: str, members: list[Facets]) -> Counter[str]:
         return Counter("founder" if member.is_founder else "member" for member in members)
     if name in ("kind", "municipality"):
         return Counter(getattr(member, name) or "" for member in members)
-    # A member has a list of offers, of needs and of areas.
-    return Counter(chain.from_iterable(getattr(member, name) for member in members))
+    return Counter(chain.from_iterable(member.area for member in members))
 
 
 def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:

@@ -105,7 +105,7 @@ def match_offers_to_needs(wanted: DirectoryQuery) -> list[Match]:
     if wanted.group:
         names &= wanted.offers_in_groups
     if wanted.offers or wanted.seeks:
-        names &= {*wanted.offers, *wanted.seeks}
+        names &= wanted.chosen_tags("offers") | wanted.chosen_tags("seeks")
     covering = Tag.covering(names.intersection(seeking))
 
     rows = []

@@ -5,17 +5,22 @@ from functools import cached_property
 from typing import Any
 from urllib.parse import urlencode
 
-from django.conf import settings
 from django.db.models import F, Q
 from django.http import QueryDict
-from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
 from cluster_portal.country.lt.search import clean_query_with_warning, query_words
-from members.directory.facets import Facets, choice_labels_from_database, facets_of_members, groups_by_slug
-from members.directory.tags import EnglishNames, english_names
+from members.directory.facets import (
+    Facets,
+    choice_labels_from_database,
+    facets_of_members,
+    groups_by_slug,
+    offers_worth_a_filter,
+)
+from members.directory.tags import EnglishNames, english_names_on_page, with_namesakes
 from members.models import Kind, Member, Municipality, Tag, TagGroup
 from members.models.organisation import TAG_LENGTH
 
@@ -157,10 +162,11 @@ class DirectoryQuery:
 
     @cached_property
     def english_tag_names(self) -> EnglishNames:
-        """Return the English names of tags for `translate_tags`. A Lithuanian page needs none."""
-        if get_language() == settings.LANGUAGE_CODE:
-            return {}
-        return english_names()
+        return english_names_on_page()
+
+    def chosen_tags(self, side: str) -> set[str]:
+        """Return the chosen "offers" or "seeks", with those that the page calls by the same names."""
+        return with_namesakes(getattr(self, side), self.english_tag_names)
 
     @cached_property
     def unmet_filters_by_member(self) -> dict[int, list[str]]:
@@ -187,6 +193,14 @@ class DirectoryQuery:
     def offers_in_groups(self) -> set[str]:
         return {name for slug in self.group for name in self.groups[slug].offers}
 
+    @cached_property
+    def offers_to_list(self) -> set[str]:
+        """Return the offers that may be shown as filters. Within a group, only its own ones narrow the list down."""
+        if self.group:
+            return with_namesakes(self.offers_in_groups, self.english_tag_names)
+        offered = [member.offers for member in self.facets.values()]
+        return offers_worth_a_filter(offered, self.groups.values(), self.english_tag_names)
+
     def filter_conditions(self) -> dict[str, Q]:
         """Return a dictionary of a Q object for each filter that is set, keyed by the filter's name.
 
@@ -206,9 +220,9 @@ class DirectoryQuery:
         if self.municipality or self.county:
             conditions["place"] = Q(municipality__in=self.municipality) | Q(municipality__county__in=self.county)
         if self.offers:
-            conditions["offers"] = Q(offers__overlap=self.offers)
+            conditions["offers"] = Q(offers__overlap=sorted(self.chosen_tags("offers")))
         if self.seeks:
-            conditions["seeks"] = Q(seeks__overlap=self.seeks)
+            conditions["seeks"] = Q(seeks__overlap=sorted(self.chosen_tags("seeks")))
         return conditions
 
     def query_string(self, without: tuple[str, str] | None = None, **changes: Any) -> str:

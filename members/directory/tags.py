@@ -1,7 +1,8 @@
 """Tags of offers and needs, prepared for display in the active language."""
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from itertools import chain
 from typing import NamedTuple
 
 from django.conf import settings
@@ -57,6 +58,34 @@ def english_names() -> EnglishNames:
     """Return what English pages know of every tag."""
     rows = TagCoverage.objects.values_list("tag__name_lt", "tag__name_en", "english_terms")
     return {name_lt: (name_en, term) for name_lt, name_en, term in rows}
+
+
+def english_names_on_page() -> EnglishNames:
+    """Return `english_names()`, or nothing on a Lithuanian page."""
+    if get_language() == settings.LANGUAGE_CODE:
+        return {}
+    return english_names()
+
+
+def with_namesakes(names: Collection[str], english: EnglishNames) -> set[str]:
+    """Return these Lithuanian names of tags, and those of the tags that have the same English names."""
+    shown = {_shown_name(name, english) for name in names}
+    return {name for name in (*names, *english) if _shown_name(name, english) in shown}
+
+
+def merge_namesakes(lists: list[list[str]], english: EnglishNames, preferred: Iterable[str] = ()) -> list[list[str]]:
+    """Return the members' lists of tags, in which one tag stands for all that have the same English name."""
+    if not english:
+        return lists
+    first: dict[str, str] = {}
+    for name in chain(preferred, *lists):
+        first.setdefault(_shown_name(name, english), name)
+    return [sorted({first[_shown_name(name, english)] for name in names}) for names in lists]
+
+
+def _shown_name(name: str, english: EnglishNames) -> str:
+    name_en, _term = english.get(name, ("", ""))
+    return (name_en or name).casefold()
 
 
 def translate_tags(names: Iterable[str], english: EnglishNames | None = None) -> list[ShownTag]:

@@ -68,7 +68,7 @@ def test_a_few_members_each_have_a_tile_that_is_headed_by_what_they_make(client)
     page = markup(client.get("/"))
     assert '<span translate="no">Beta</span> · Marijampolė' in page
     assert 'translate="no">Gama</a>' in page
-    assert re.findall(r'href="/nariai/\?offers=[^"]+">([^<]+)', page) == ["Tvoros", "Laiptai", "Vartai"]
+    assert re.findall(r'href="/nariai/\?offers=[^"]+">([^<]+)', page) == ["Tvoros"]
 
 
 def test_members_without_offers_are_shown_by_name(client, founders):

@@ -11,7 +11,7 @@ from django.test.utils import CaptureQueriesContext
 from members.directory.offers_and_needs import tags_by_frequency
 from members.directory.query import DirectoryQuery
 from members.directory.views import SMALL_DIRECTORY_MAX
-from members.models import Area, Tag
+from members.models import Area, Tag, TagGroup
 from tests.support import factories
 from tests.support.markup import markup
 
@@ -103,9 +103,33 @@ def choices(client, query: str) -> list[tuple[str, bool]]:
     return [(choice.value, choice.value in found.chosen) for choice in found.choices]
 
 
+def test_an_offer_of_one_member_is_a_filter_only_if_it_is_in_a_group_or_chosen(client, monkeypatch):
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+    factories.member(offers=["perukai", "nuoma"], kind="other")
+    factories.member(offers=["garsas", "nuoma"])
+    Tag.objects.get(name_lt="garsas").place(TagGroup.objects.create(slug="kinas", name_lt="Kinas"), [])
+    assert choices(client, "") == [("nuoma", False), ("garsas", False)]
+    assert choices(client, "?kind=other&offers=perukai") == [("nuoma", False), ("perukai", True)]
+    for url in ("/", "/nariai/"):
+        assert re.findall(r'class="tag" href="/nariai/\?offers=(\w+)', markup(client.get(url))) == ["nuoma", "garsas"]
+
+
+@pytest.mark.parametrize("side", ["offers", "seeks"])
+def test_tags_with_the_same_english_name_are_one_filter_on_english_pages(client, monkeypatch, side):
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+    for names in (["lempos"], ["žibintai"], ["lempos", "žibintai"], []):
+        factories.member(**{side: names})
+    Tag.objects.get(name_lt="lempos").rename("lempos", "lamps")
+    Tag.objects.get(name_lt="žibintai").rename("žibintai", "Lamps")
+    for name in ("lempos", "žibintai"):
+        found = client.get(f"/en/members/?{side}={name}").context
+        assert (found["count"], [each.counts for each in found["filters"]]) == (3, [{name: 3}])
+        assert client.get(f"/nariai/?{side}={name}").context["count"] == 2
+
+
 def test_a_chosen_tag_stays_among_the_choices_past_the_most_frequent(client):
     for number in range(40):
-        factories.member(offers=[f"žyma {number:02}"])
+        factories.member(offers=[f"žyma {number:02}", f"žyma {39 - number:02}"])
     assert choices(client, "?offers=žyma+39") == [
         *((f"žyma {number:02}", False) for number in range(30)),
         ("žyma 39", True),

@@ -83,6 +83,7 @@ def test_within_a_group_its_own_offers_narrow_the_list_down(client, members):
 @pytest.mark.django_db
 def test_without_groups_the_offers_lead_into_the_directory(client):
     factories.member(offers=["žvakės"])
+    factories.member(offers=["žvakės", "vaškas"])
     assert client.get("/nariai/").context["offers"] == [("žvakės", "/nariai/?offers=%C5%BEvak%C4%97s")]
 
 
