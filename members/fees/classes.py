@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
-from django.db.models import Subquery
+from django.db.models import QuerySet, Subquery
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -111,3 +111,7 @@ def class_for_employee_count(employees: int | None, classes: Sequence[FeeClass])
     if not reached:
         return None
     return reached[max(reached)]
+
+
+def classes_without_english() -> QuerySet[FeeClass]:
+    return FeeClass.objects.filter(name_en="").exclude(name_lt="")

@@ -14,6 +14,8 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.identity.current import identity
 from members.desk.translating.form import TranslationsForm
 from members.desk.translating.texts import list_untranslated_texts, read_numbered_lines, write_portions
+from members.fees.classes import classes_without_english
+from members.fees.permissions import may_open_fees
 from members.models import Member
 
 TITLE = gettext_lazy("Translate the members’ texts into English")
@@ -35,6 +37,8 @@ def translate_texts_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpR
         texts = untranslated[:TEXTS_MAX]
         portions = list(zip_longest(write_portions(texts), boxes, fillvalue=""))
         context = {"texts": texts, "portions": portions, "unusable": unusable, "total": len(untranslated)}
+        if may_open_fees(request):
+            context["fee_classes"] = classes_without_english()
         return member_admin.show(request, "admin/members/member/translate.html", TITLE, **context)
 
     shown = set(request.POST.get("shown", "").split())

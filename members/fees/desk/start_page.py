@@ -4,7 +4,7 @@ import re
 from datetime import date
 from decimal import Decimal
 
-from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Sum, Value
+from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Subquery, Sum, Value
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
@@ -17,10 +17,11 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item
 from cluster_portal.identity.start_page import fee_is_stated_condition
+from members.fees.classes import classes_without_english
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
-from members.models import Fee, FeeSettings, Member, PaymentNotice
+from members.models import Fee, FeeClassEvent, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOT_SENT, NOTICE_PREFIX, overdue_filter
 
 FEE_PAGE = "admin:members_fee_overview"
@@ -140,6 +141,23 @@ WAITING = [
         hint=_("Its membership has ended, and the fee is unpaid"),
         icon="euro",
         urgency=Urgency.HOUSEKEEPING,
+    ),
+    Source(
+        name="fee-classes-without-english",
+        title=_("Translate the names of the classes of fee"),
+        records=lambda person: classes_without_english(),
+        page="admin:fees-settings",
+        label="name_lt",
+        moment=Subquery(FeeClassEvent.objects.order_by("-pk").values("pgh_created_at")[:1]),
+        row_title=_("Translate “%(name)s”"),
+        hint=_("English pages show the Lithuanian text until there is one"),
+        icon="languages",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Translate"),
+        whole_list="admin:fees-settings",
+        is_done_together=True,
+        step=pgettext_lazy("to do", "Translate"),
+        area=DeskArea.FEES,
     ),
 ]
 

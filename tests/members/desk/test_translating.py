@@ -1,6 +1,7 @@
 """Tests of the page on which the coordinator pastes the English of the members' texts."""
 
 import pytest
+from django.urls import reverse
 
 from members.desk.translating import views
 from members.desk.translating.texts import (
@@ -10,7 +11,7 @@ from members.desk.translating.texts import (
     read_numbered_lines,
     write_portions,
 )
-from members.models import Member, Tag
+from members.models import FeeClass, FeeSettings, Member, Tag
 from news.models import Post
 from news.new_member_post import publish_new_member_post
 from tests.support import factories
@@ -170,6 +171,15 @@ def test_two_wordings_may_get_the_same_english(desk, numbers):
     save(desk, paste(desk, f"{numbers['masažai']}. spa", f"{numbers['pirtys']}. spa"))
     assert stored() == {"masažai": "spa", "pirtys": "spa"}
     assert Member.objects.get(name="Alfa").offers == ["masažai", "pirtys"]
+
+
+def test_a_class_of_fee_without_english_is_named_here_and_in_the_to_do_list(desk):
+    FeeSettings.objects.create(pk=1, payee="Klasteris")
+    FeeClass.objects.create(name_lt="Startuolis", amount=100)
+    urls = ("/admin/?housekeeping", reverse("admin:members_member_translate"))
+    assert ["Startuolis" in desk.get(url).text for url in urls] == [True, True]
+    FeeClass.objects.update(name_en="Start-up")
+    assert ["Startuolis" in desk.get(url).text for url in urls] == [False, False]
 
 
 def test_the_first_steps_lead_to_the_page_until_it_has_been_used(desk, lines):
