@@ -6,6 +6,7 @@ The verbs are in `workflow/`:
 
 - `joining.py` submits an application, asks the applicant for information and withdraws it.
 - `balloting.py` opens, extends and closes a ballot, and `voting.py` casts one vote.
+- `meetings.py` records a meeting's decisions, and `terms.py` asks an approved applicant for the fee or signed papers.
 - `admission.py` admits the applicant, and `closing.py` rejects or closes the application.
 
 `counting.py` works out a ballot's result, and `ballot/` has the voter's pages.

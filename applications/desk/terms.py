@@ -60,7 +60,11 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
         model = AdmissionTerms
         fields = ["asks_fee", "asks_papers", "instructions_lt", "instructions_en"]
         widgets = dict.fromkeys(["instructions_lt", "instructions_en"], forms.Textarea(attrs={"rows": 3}))
-        help_texts = {"instructions_lt": _("Optional. For example, say who signs, or when membership begins.")}
+        help_texts = {
+            "instructions_lt": _(
+                "Optional. For example, say who signs. You choose the last day later, for each applicant."
+            )
+        }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

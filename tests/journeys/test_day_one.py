@@ -99,9 +99,6 @@ def take_first_steps(hand: CarefulHand) -> None:
     fill(page, postal_address="Sodų g. 1, Kaunas")
     hand.press("button", "Išsaugoti")
 
-    hand.take_next_step("priėmimo tvarką")
-    hand.press("button", "Palikti šią tvarką")
-
     hand.take_next_step("Nustatykite nario mokestį")
     fill(page, payee="Asociacija „Maisto klasteris“", iban=IBAN, **{"class-0-amount": "300"})
     hand.press("button", "Išsaugoti")
@@ -109,6 +106,9 @@ def take_first_steps(hand: CarefulHand) -> None:
     hand.press("button", "Išsaugoti mokesčius")
     hand.press("link", "Siųsti mokėjimo pranešimus")
     hand.press("button", "Siųsti mokėjimo pranešimus")
+
+    hand.take_next_step("priėmimo tvarką")
+    hand.press("button", "Palikti šią tvarką")
 
     hand.take_next_step("Pakvieskite narius")
     hand.press("button", "Siųsti kvietimus")

@@ -156,7 +156,7 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
     def take(self, by: User) -> str:
         data = self.cleaned_data
         meetings.record_meeting(self.outcomes, by, data["day"], data["number"], data["scan"])
-        return gettext("The meeting is recorded. You can now admit the applicants or tell them of a rejection.")
+        return gettext("The meeting is recorded. No applicant has been emailed yet: open each application.")
 
     def back_url(self) -> str:
         return reverse("admin:applications_application_open")

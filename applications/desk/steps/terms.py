@@ -18,6 +18,7 @@ from applications.models import AdmissionTerms, Application, Stage, TermsFile
 from applications.models.terms import WORDS_LENGTH_MAX, settings_with_entry_fee
 from applications.terms import is_to_be_told, needs_fee, needs_papers
 from applications.workflow import joining, terms
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.base.uploads.documents import RemovedFilesField
 from cluster_portal.desk.steps import Preview
@@ -66,6 +67,8 @@ class SendTerms(ApplicationStep, PapersForm):
         else:
             del self.fields["asks_fee"]
         self.initial["answer_by"] = timezone.localdate() + timedelta(days=days)
+        hint = gettext("Check it against your rules. The decision was taken on %(day)s.")
+        self.fields["answer_by"].help_text = hint % {"day": short_date(timezone.localdate(application.decided_at))}
         if application.terms_sent_at and application.papers_stage:
             self.offer_papers(application.papers_to_sign)
         elif needs_papers(application):

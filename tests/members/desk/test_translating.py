@@ -176,7 +176,7 @@ def test_two_wordings_may_get_the_same_english(desk, numbers):
 def test_a_class_of_fee_without_english_is_named_here_and_in_the_to_do_list(desk):
     FeeSettings.objects.create(pk=1, payee="Klasteris")
     FeeClass.objects.create(name_lt="Startuolis", amount=100)
-    urls = ("/admin/?housekeeping", reverse("admin:members_member_translate"))
+    urls = ("/admin/?show=housekeeping", reverse("admin:members_member_translate"))
     assert ["Startuolis" in desk.get(url).text for url in urls] == [True, True]
     FeeClass.objects.update(name_en="Start-up")
     assert ["Startuolis" in desk.get(url).text for url in urls] == [False, False]
