@@ -98,6 +98,7 @@ def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
     tags = {tag.value: tag for tag in translate_tags(names, english)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
     groups = _groups_to_show(all_groups, offered)
+    tiles = _member_tiles(foremost, tags)
     context = {
         "cluster": cluster,
         "lead": first_words(first_sentence, LEAD_WORDS),
@@ -107,8 +108,8 @@ def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
         "has_more_groups": len(groups) > GROUPS_SHOWN,
         "members": _logo_wall_members(foremost),
         "member_count": len(members),
-        "member_tiles": _member_tiles(foremost, tags),
-        "tiles_show_offers": 2 * sum(bool(member.offers) for member in foremost) > len(foremost),
+        "member_tiles": tiles,
+        "tiles_show_offers": 2 * sum(bool(tile.offers) for tile in tiles) > len(tiles),
         "rows": _arrange_posts_in_rows(*_events_call_and_news(is_for_member=is_for_member)),
     }
     return HomeParts(
@@ -143,6 +144,10 @@ def _member_tiles(foremost: list[Member], tags: dict[str, ShownTag]) -> list[Mem
         if offers:
             offers[0] = _capitalise_tag(offers[0])
         tiles.append(MemberTile(member, offers))
+    headings = [tuple(tile.offers) for tile in tiles if tile.offers]
+    # Offers that mostly repeat are categories, such as „Nuoma“. Names then tell the members apart better.
+    if 2 * sum(headings.count(heading) > 1 for heading in headings) > len(headings):
+        return [MemberTile(tile.member, []) for tile in tiles]
     return tiles
 
 

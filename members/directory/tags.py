@@ -127,7 +127,7 @@ def without_redundant_tags(tags: Iterable[ShownTag]) -> list[ShownTag]:
 
 
 def disambiguate_tag_names(tags: list[ShownTag]) -> list[ShownTag]:
-    """Add the Lithuanian wording to the tags that read alike, for a list in which each leads to other members."""
+    """Add the Lithuanian wording to the tags that read alike, for a list that keeps them apart."""
     counts = Counter(tag.name.casefold() for tag in tags)
     return [tag._replace(note=tag.value) if counts[tag.name.casefold()] > 1 else tag for tag in tags]
 

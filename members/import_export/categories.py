@@ -15,7 +15,7 @@ from members.organisation.forms import TAGS_MAX
 TITLE = re.compile(
     r"((veiklos|verslo|pramones|paslaugu|pagrindine|business) )*"
     r"(srit[iy]s|sektori(us|ai)|kategorij(a|os)|saka|segmentas|kryptis|specializacija"
-    r"|sectors?|category|industry|field|areas?)\b"
+    r"|sectors?|category|industry|field|areas?)"
 )
 
 
@@ -26,7 +26,8 @@ def propose_category(table: MemberTable, columns: list[str | None]) -> list[str 
         for name in map(str.casefold, names):
             interests.update([name], split_phrases(name))
     for index, title in enumerate(table.titles):
-        if columns[index] not in (None, "areas") or not TITLE.match(normalise_title(title)):
+        first_language, _slash, _second = title.partition("/")
+        if columns[index] not in (None, "areas") or not TITLE.fullmatch(normalise_title(first_language)):
             continue
         counts = Counter(value for _line, cells in table.rows for value in split_phrases(cells[index].casefold()))
         repeated = {value for value, count in counts.items() if count > 1 and len(value) <= TAG_LENGTH}

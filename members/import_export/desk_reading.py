@@ -15,7 +15,7 @@ from members.models.organisation import TAG_LENGTH
 TYPOS_MAX = {"areas": 3, "kind": 3, FEE_CLASS: 0}
 TEXT_COLUMNS = ("summary_lt", "description_lt")
 # „Gaminame …“ (we make) needs no full stop to be a sentence.
-FIRST_PERSON = re.compile(r"(we|\w{3,}[aio]me) ", re.IGNORECASE)
+FIRST_PERSON = re.compile(r"(we|mes|\w{3,}[aio]m(e|ės)) ", re.IGNORECASE)
 # The full stop of an abbreviation, as in „ir kt.“, does not count.
 FINAL_STOP = re.compile(r"(?<=[^\s.]{4})[.!]$")
 # The items of a list seldom have more words than this.

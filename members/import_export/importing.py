@@ -117,6 +117,7 @@ class Importer:
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        # This has every member's cell, even an empty one, if the column of offers is read as sentences.
         self.sentences: dict[Line, str] = {}
         if at_desk:
             member_rows = [(line, name_by_legal_name(cells)) for line, cells in member_rows]
@@ -208,7 +209,10 @@ class Importer:
         for line, cells in rows:
             if has_sentences:
                 self.sentences[line] = cells.pop("offers", "")
-            for column in {"offers", "seeks"}.intersection(cells):
+            elif cells.get(CATEGORY) and cells.get("offers") == "":
+                # The category would otherwise take the place of the member's offers.
+                del cells["offers"]
+            for column in {"offers", "seeks", CATEGORY}.intersection(cells):
                 cells[column] = tidy_list(cells[column])
 
     def parse_row(self, line: Line, cells: dict[str, str]) -> ParsedRow:

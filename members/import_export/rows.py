@@ -311,7 +311,7 @@ def parse_tags(cell: str) -> list[str]:
 
 def parse_categories(cell: str) -> list[str]:
     """Return the cell's categories by the names under which they are stored, so that a second import adds nothing."""
-    names = split_phrases(cell)
+    names = split_phrases(cell.replace(" / ", ", "))
     stored = {name: tag.name_lt for name, tag in Tag.meant_by(names).items()}
     return [stored.get(name, name) for name in names]
 

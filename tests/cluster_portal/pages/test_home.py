@@ -59,6 +59,12 @@ def assert_within_limits(client) -> None:
         assert len(queries) <= 10
 
 
+def test_names_head_the_tiles_if_the_offers_mostly_repeat(client):
+    for name, offer in {"Alfa": "nuoma", "Beta": "nuoma", "Gama": "studija"}.items():
+        factories.member(name, offers=[offer])
+    assert sections(client)["Nariai"] == ["Alfa", "Beta", "Gama"]
+
+
 def test_a_few_members_each_have_a_tile_that_is_headed_by_what_they_make(client):
     factories.member("Beta", offers=["vartai", "tvoros", "laiptai"], municipality_id="LT-25")
     factories.member("Alfa", offers=["tvoros"])

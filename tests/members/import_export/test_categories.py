@@ -21,6 +21,7 @@ SENTENCE = "Trys studijos: įgarsinimas, suvedimas."
         ("Sritis", REPEATED, "category"),
         ("Veiklos sritys", REPEATED, "category"),
         ("Sektorius / Sector", ["Studija, nuoma", "Nuoma", ""], "category"),
+        ("Kategorija pagal apyvartą", REPEATED, None),
         ("Mokesčio kategorija", REPEATED, None),
         ("Sritis", [*REPEATED, "Mokykla"], None),
         ("Sritis", ["Studija", "Studija"], None),
@@ -59,9 +60,10 @@ def test_a_category_is_added_once_and_replaces_no_offer(desk):
 
 
 def test_a_category_follows_the_offers_of_its_row_but_the_command_ignores_it(desk, tmp_path):
-    content = "name;offers;Sritis\nUAB Alfa;garsas;Studija\nUAB Beta;;Studija\nUAB Gama;nuoma;Nuoma\n"
+    content = "name;offers;Sritis\nUAB Alfa;garsas;Studija\nUAB Beta;;Studija\nUAB Gama;nuoma;Nuoma / Kursai.\n"
     offers = Member.objects.order_by("name").values_list("offers", flat=True)
     load(tmp_path, content)
     assert list(offers.all()) == [["garsas"], [], ["nuoma"]]
+    Member.objects.filter(name="Beta").update(offers=["šviesa"])
     press(desk, preview(desk, content))
-    assert list(offers.all()) == [["garsas", "Studija"], ["Studija"], ["nuoma"]]
+    assert list(offers.all()) == [["garsas", "Studija"], ["šviesa", "Studija"], ["nuoma", "Kursai"]]

@@ -41,6 +41,7 @@ def test_proposed_columns(titles, proposed):
     [
         (SENTENCE.rstrip("."), True),
         ("Gydome nugarą, atliekame masažus", True),
+        ("Rūpinamės sodais, parkais", True),
         ("Šeimos viešbutis. Pirtis.", True),
         ("Trys studijos: įgarsinimas, suvedimas.", True),
         ("Kostiumai kino, teatro ir televizijos projektams.", True),
@@ -100,6 +101,7 @@ def test_a_column_of_sentences_never_replaces_what_members_have_written(desk):
     page = preview(desk, "name;Paslaugos\nAlfa;Gydome nugaros, sąnarių ligas.\nBeta;\n")
     assert page.context["upload"].outcome["changes"] == []
     assert "savo tekstus: Alfa" in markup(page)
+    assert "portale jau yra" not in markup(page)
 
 
 def test_a_list_with_a_long_item_is_also_proposed_as_the_description(desk):
