@@ -20,6 +20,8 @@ OURS = ("applications", "cluster_portal", "members", "news")
 FUNCTIONS = {
     "applications.desk.steps": ["ApplicationStep"],
     "applications.permissions": ["is_entitled", "may_decide"],
+    "applications.workflow.meetings": ["record_meeting"],
+    "applications.workflow.terms": ["Request"],
     "applications.workflow.transitions": ["verb"],
     "cluster_portal.base.dates": ["short_date"],
     "cluster_portal.base.forms.editing": ["EditForm"],

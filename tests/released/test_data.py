@@ -12,12 +12,12 @@ import pytest
 from allauth.mfa.models import Authenticator
 from django.db import connection, transaction
 from django.test import Client
-from django.utils import translation
+from django.utils import timezone, translation
 from lxml import html
 
 from applications.minutes_text import build_minutes_text
-from applications.models import DecisionRule, Minutes, Question
-from applications.workflow import voting
+from applications.models import Application, DecisionRule, Minutes, Question
+from applications.workflow import balloting, joining, voting
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.mail.models import Content, OutgoingMail
@@ -36,7 +36,9 @@ from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
 from news.mail.emails import emails_announcing_post
 from news.models import Post
-from tests.support.applications import questions
+from tests.support import factories
+from tests.support.applications import meetings, questions
+from tests.support.applications.terms import take
 from tests.support.fees import factories as fees
 from tests.support.fees.camt_files import read
 from tests.support.members.phrases import LISTS, add_member_in_any_release
@@ -146,6 +148,18 @@ PAGES_1_5_0 = {
         "/admin/applications/application/12/": ["Kitą korpusą statysime kartu.", "Jonas Irklys, direktorius"],
     },
 }
+PAGES_1_6_0 = {
+    "nobody": {
+        "/kaip-prisijungti/": ["Registro išrašas", "(privalomas dokumentas)", "Sutartį pasirašo vadovas."],
+        "/nariai/suduvos-varikliai-pavyzdys/": ["Prezidiumas"],
+    },
+    "stiklas": {"/prasymai/13/": ["Stojamasis mokestis", "pasirašyta.pdf"]},
+    "member": {"/balsavimai/klausimai/7/": ["Patvirtinti kitų metų sąmatą.", "Pakeisti įstatus."]},
+    "coordinator": {
+        "/admin/applications/application/14/": ["Aedilis ir BaltLed", "1–5 mln. €", "išrašas.pdf", "Prezidiumas"],
+        "/admin/applications/question/6/": ["Metinio susirinkimo darbotvarkė", "Pakeisti įstatus."],
+    },
+}
 PAGES = {
     "1.0.0": PAGES_1_0_0,
     "1.1.0": PAGES_1_1_0,
@@ -153,6 +167,7 @@ PAGES = {
     "1.3.0": PAGES_1_3_0,
     "1.4.0": PAGES_1_4_0,
     "1.5.0": PAGES_1_5_0,
+    "1.6.0": PAGES_1_6_0,
 }
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
@@ -303,6 +318,31 @@ def _check_that_open_votes_close_as_before() -> None:
     assert results == {2: ("inquorate", 0, 17), 4: ("inquorate", 1, 17), 5: ("inquorate", 0, 19)}
 
 
+def _check_that_open_applications_can_be_finished() -> None:
+    """Take each of them to its end, by a vote or at a meeting. The archive's deadlines may have passed by now."""
+    coordinator = User.objects.get(email="coordinator@example.org")
+    left = {one.status: one for one in Application.objects.exclude(company_code="")}
+    meetings.adopt("both")
+    joining.submit(left["draft"], left["draft"].applicant)
+    joining.record_answer(left["information_requested"], coordinator, "Atsakėme.")
+    for status in ("draft", "information_requested", "lapsed"):
+        meetings.decide(left[status], coordinator)
+    balloting.open_voting(left["submitted"], coordinator)
+    balloting.extend_after_restore(left["voting"], None, timezone.now())
+    for status in ("submitted", "voting"):
+        for name in ("aedilis", "baltled", "pazangios"):
+            voting.cast_vote(left[status], User.objects.get(email=f"{name}@example.org"), "for")
+    factories.past_deadline(left["voting"])
+    balloting.close_voting(left["voting"], None)
+
+    desk = _client_of("coordinator")
+    for status in ("draft", "submitted", "information_requested", "voting", "lapsed"):
+        take(desk, left[status], "admit")
+        assert left[status].status == "admitted"
+    take(desk, left["rejected"], "reject", reason="Kita sritis.")
+    assert left["rejected"].public_status == "rejected"
+
+
 def _check_that_a_question_can_be_decided() -> None:
     """Check that an earlier member's representative votes, and that the rule for admissions stays."""
     rule = DecisionRule.current()
@@ -398,6 +438,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_what_came_with_1_2_0()
             if version == "1.5.0":
                 _check_that_open_votes_close_as_before()
+                _check_that_open_applications_can_be_finished()
             _check_that_a_question_can_be_decided()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
