@@ -78,7 +78,7 @@ def _render_checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) 
 def build_filter_panel(wanted: DirectoryQuery) -> list[Filter]:
     """Return the filters to show beside the directory for the query `wanted`, with their choices.
 
-    The most common choices come first. A filter with fewer than two choices is left out unless it is in use. A value
+    The most common choices come first. A filter that leaves nothing to choose is hidden unless it is in use. A value
     that is already chosen is always listed, even if the other filters leave no member with it.
     """
     counts_by_filter = count_members_by_choice(wanted)
@@ -91,7 +91,9 @@ def build_filter_panel(wanted: DirectoryQuery) -> list[Filter]:
         choices = choices[:CHOICES_MAX]
         listed = {choice.value for choice in choices}
         choices += labelled_values(wanted, name, [value for value in chosen if value not in listed])
-        if len(choices) > 1 or chosen:
+        # The rare offers are not listed, so even a single choice can narrow the list down.
+        has_narrowing_offer = name == "offers" and 0 < counts.total() < len(wanted.matching_member_pks())
+        if len(choices) > 1 or chosen or has_narrowing_offer:
             shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen, counts=counts))
     return shown
 

@@ -146,7 +146,8 @@ WAITING = [
         name="fee-classes-without-english",
         title=_("Translate the names of the classes of fee"),
         records=lambda person: classes_without_english(),
-        page="admin:fees-settings",
+        # A class has no page of its own, so this only says who sees the item.
+        page=FEE_PAGE,
         label="name_lt",
         moment=Subquery(FeeClassEvent.objects.order_by("-pk").values("pgh_created_at")[:1]),
         row_title=_("Translate “%(name)s”"),
@@ -157,7 +158,6 @@ WAITING = [
         whole_list="admin:fees-settings",
         is_done_together=True,
         step=pgettext_lazy("to do", "Translate"),
-        area=DeskArea.FEES,
     ),
 ]
 

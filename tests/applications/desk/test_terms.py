@@ -16,6 +16,7 @@ from applications.models.application import end_of_day
 from applications.tasks import remind_applicants
 from applications.vote_links import VoteLink
 from applications.workflow import joining, terms
+from cluster_portal.base.dates import short_date
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
@@ -95,6 +96,14 @@ def test_the_settings_take_a_word_document_once_and_reach_how_to_join(desk):
     assert TermsFile.objects.exists()
     desk.post(SETTINGS, filled_in(desk.get(SETTINGS)) | {"papers": []})
     assert not TermsFile.objects.exists()
+
+
+def test_the_last_day_is_chosen_beside_the_day_of_the_decision(asked, desk):
+    decided_at = timezone.now() - timedelta(days=5)
+    Application.objects.update(decided_at=decided_at)
+    assert (
+        f"Sprendimas priimtas {short_date(timezone.localdate(decided_at))}" in desk.get(url(asked, "send_terms")).text
+    )
 
 
 def test_the_email_and_the_page_say_how_to_pay(asked, coordinator):
