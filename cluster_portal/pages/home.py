@@ -156,10 +156,7 @@ def _capitalise_tag(tag: ShownTag) -> ShownTag:
 
 
 def _groups_to_show(groups: list[TagGroup], offered: list[list[str]]) -> list[TagGroup]:
-    """Return these groups, which have members. `offered` has each member's offers.
-
-    Return none if the members are few, or if their offers do not fill a row of groups. Their own tiles then say more.
-    """
+    """Return no groups if the members are few, or if their offers do not fill a row. Their own tiles then say more."""
     if len(offered) < MEMBERS_SHOWN:
         return []
     if len(groups) < GROUPS_IN_A_ROW or not groups_fit_members([group.member_count for group in groups], offered):
