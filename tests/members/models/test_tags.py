@@ -29,7 +29,8 @@ def test_words_typed_another_way_become_the_tags_name():
 def test_they_stand_in_the_order_of_the_alphabet_of_the_language(client):
     for _many in range(SMALL_DIRECTORY_MAX):
         factories.member()
-    factories.member("A", offers=["žarnos", "šviestuvai", "CNC frezavimas", "įrankiai", "zondai", "aliejus"])
+    for name in ("A", "B"):
+        factories.member(name, offers=["žarnos", "šviestuvai", "CNC frezavimas", "įrankiai", "zondai", "aliejus"])
     Tag.objects.filter(name_lt="žarnos").update(name_en="Hoses")
     in_order = ["aliejus", "CNC frezavimas", "įrankiai", "šviestuvai", "zondai", "žarnos"]
     assert [tag.name_lt for tag in Tag.objects.all()] == in_order
