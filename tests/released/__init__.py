@@ -23,5 +23,6 @@ COMMITS = {
     "1.3.0": "4994e8cd",
     "1.4.0": "c384f7b6",
     "1.5.0": "97029e29",
+    "1.6.0": "87cc5bd8",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
