@@ -28,7 +28,7 @@ PICTURES = {
 }
 SIGNED = "application/vnd.etsi.asic-e+zip"
 # The widget attribute that tells the browser's file dialog which files to offer.
-ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc,.edoc"}
+ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc,.edoc,.bdoc"}
 # PDF readers look for the header within this many bytes, because some programs write other data before it.
 PDF_MARK_WITHIN = 1024
 
@@ -78,8 +78,8 @@ def validate_attachment(upload: UploadedFile, takes_office: bool = False) -> Che
     """Validate an upload by its size and content, and return it ready to be stored. Pictures are re-encoded.
 
     PDFs, pictures and digitally signed containers (ASiC-E, ADOC) are accepted. Office documents are accepted only with
-    `takes_office`, because a membership application that is voted on must not be editable. Raises ValidationError with
-    a message for the user.
+    `takes_office`, because they can be edited, and open outside the browser. Raises ValidationError with a message for
+    the user.
     """
     name = upload.name or ""
     if not upload.size:
@@ -124,7 +124,10 @@ def _validate_signed_or_office_file(name: str, content: bytes, takes_office: boo
     if result.returncode == inspection.SIGNED:
         inner_files = [clean_line(inner)[:200] for inner in json.loads(result.stdout)]
         return CheckedFile(
-            clean_name_with_extension(name, ["asice", "sce", "adoc", "edoc"]), SIGNED, ContentFile(content), inner_files
+            clean_name_with_extension(name, ["asice", "sce", "adoc", "edoc", "bdoc"]),
+            SIGNED,
+            ContentFile(content),
+            inner_files,
         )
     if result.returncode == inspection.OFFICE and takes_office:
         extensions = json.loads(result.stdout)

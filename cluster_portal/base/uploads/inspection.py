@@ -29,6 +29,7 @@ UNKNOWN = 12
 
 ZIP = (b"PK\x03\x04", b"PK\x05\x06")
 OLD_OFFICE = b"\xd0\xcf\x11\xe0"
+UTF8_FLAG = 0x800
 MIMETYPES = {"application/vnd.etsi.asic-e+zip", "application/vnd.lt.archyvai.adoc-2008"}
 # These limits are higher than any real signed container needs.
 UNPACKED_MAX = 500 * 1024**2
@@ -190,7 +191,21 @@ def _inspect_signed_container(file: ZipFile, size: int) -> Finding:
     """
     if len(file.infolist()) > FILES_MAX or _unpacked_size(file) > min(UNPACKED_MAX, COMPRESSION_RATIO_MAX * size):
         return TOO_MUCH, []
-    return SIGNED, [entry.filename for entry in _signed_documents(file)]
+    return SIGNED, [_entry_name(entry) for entry in _signed_documents(file)]
+
+
+def _entry_name(entry: ZipInfo) -> str:
+    """Decode a name that is not flagged as UTF-8, which Python reads as code page 437.
+
+    Some signing programs write UTF-8 without the flag, and Windows in the Baltic states writes code page 775.
+    """
+    if entry.flag_bits & UTF8_FLAG:
+        return entry.filename
+    name = entry.orig_filename.encode("cp437")
+    try:
+        return name.decode()
+    except UnicodeDecodeError:
+        return name.decode("cp775")
 
 
 def _signed_documents(file: ZipFile) -> list[ZipInfo]:

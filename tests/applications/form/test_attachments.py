@@ -98,6 +98,7 @@ def container(kind: bytes = b"application/vnd.etsi.asic-e+zip", name: str = "mim
         ("Sutartis.asice", b"application/vnd.etsi.asic-e+zip", "Sutartis.asice"),
         ("Įgaliojimas.adoc", b"application/vnd.lt.archyvai.adoc-2008", "Įgaliojimas.adoc"),
         ("Iesniegums.edoc", b"application/vnd.etsi.asic-e+zip", "Iesniegums.edoc"),
+        ("Avaldus.bdoc", b"application/vnd.etsi.asic-e+zip", "Avaldus.bdoc"),
         ("pasirašyta.zip", b"application/vnd.etsi.asic-e+zip", "pasirašyta.asice"),
     ],
 )
@@ -109,6 +110,17 @@ def test_signed_documents_are_kept_as_they_are_and_only_downloaded(attach, clien
     answer = client.get(f"/prasymai/{draft.pk}/attachments/{attachment.pk}/")
     assert (b"".join(answer), answer["Content-Disposition"][:10]) == (content, "attachment")
     assert "Priedas.pdf" in markup(client.get(f"/prasymai/{draft.pk}/attachments/"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "cp775"])
+def test_a_signed_documents_name_is_read_without_the_flag_for_utf8(attach, client, draft, encoding):
+    name = "Prašymas".encode(encoding)
+    # Python sets the flag for every name outside ASCII, so the name is put in afterwards.
+    placeholder = "x" * len(name)
+    attach("a.adoc", container(**{placeholder: PDF}).replace(placeholder.encode(), name))
+    attachment = draft.attachments.get()
+    assert attachment.inner_files == ["Prašymas.pdf"]
+    assert client.get(attachment.get_absolute_url(), {"pdf": 0}).getvalue() == PDF
 
 
 def test_a_voter_opens_a_signed_pdf_through_the_emailed_link(attach, client, draft, coordinator, founders):
