@@ -21,7 +21,7 @@ class Answer(NamedTuple):
     tags: Sequence[str] = ()  # A page shows offers and needs under their names in its own language.
     change_url: str = ""
     warning: str = ""
-    file: Attachment | None = None
+    files: Sequence[Attachment] = ()
 
     @property
     def has_long_label(self) -> bool:
@@ -51,7 +51,7 @@ def format_own_answers(own_answers: Sequence[OwnAnswer]) -> dict[AnswerField, An
     answers = {}
     for answer in own_answers:
         field = AnswerField(answer.question.field_name, answer.question.label, Section.QUESTIONS, Readers.VOTERS)
-        answers[field] = Answer(answer.question.label, answer.text or "–", file=answer.file)
+        answers[field] = Answer(answer.question.label, answer.text or "–", files=answer.files)
     return answers
 
 

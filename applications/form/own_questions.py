@@ -6,12 +6,11 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext as _
 
+from applications.form.documents import DocumentField
 from applications.form.forms import SectionForm
-from applications.form.uploads import AttachmentField, describe_accepted_files
-from applications.models import Application, Attachment, FormQuestion
+from applications.models import Application, FormQuestion
 from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, load_answers, own_answers_of
 from cluster_portal.base.forms.editing import hash_field_values
-from cluster_portal.base.uploads.attachments import ACCEPT
 
 
 class OwnQuestionsForm(SectionForm):
@@ -29,15 +28,14 @@ class OwnQuestionsForm(SectionForm):
             self.fields[answer.question.field_name] = self._build_field(answer)
         self.set_fields_required(not lenient)
         self.prompt_fields()
-        self.names = [name for name in self.answers if not isinstance(self.fields[name], AttachmentField)]
+        self.names = [name for name in self.answers if not isinstance(self.fields[name], DocumentField)]
         self.stored = self.values_in(self.instance)
         self.initial.update(self.stored, seen=json.dumps(hash_field_values(self.stored)))
 
     def _build_field(self, answer: OwnAnswer) -> forms.Field:
         question = answer.question
         if question.kind == FormQuestion.Kind.DOCUMENT:
-            unsaved = Attachment(application=self.instance, role=Attachment.Role.ANSWER, question_id=question.pk)
-            return AttachmentField(answer.file or unsaved, question.label, describe_accepted_files(), ACCEPT["accept"])
+            return DocumentField(answer)
         if question.kind == FormQuestion.Kind.TICK:
             return forms.BooleanField(label=question.label, error_messages={"required": _("Tick this to apply.")})
         if question.kind == FormQuestion.Kind.CHOICE:
@@ -73,6 +71,13 @@ class OwnQuestionsForm(SectionForm):
 
     def changed_fields(self) -> set[str]:
         return {"own_answers"} if super().changed_fields() else set()
+
+    def save_files(self) -> bool:
+        has_saved = False
+        for field in self.fields.values():
+            if isinstance(field, DocumentField):
+                has_saved |= field.save(self.instance)
+        return has_saved
 
     def save_application(self) -> None:
         # A draft keeps its answer to a retired question, which may be brought back.

@@ -1,4 +1,4 @@
-"""The form's fields that hold one file each: the logo, and a document that the cluster asks for."""
+"""The check of a section's uploads, and the field for the logo."""
 
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
@@ -9,16 +9,18 @@ from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from applications.form.documents import check_answer_files
 from applications.models import Application, Attachment, FormQuestion
 from applications.models.own_questions import own_answers_of
-from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit, validate_attachments
+from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
+from cluster_portal.base.uploads.documents import CheckResult
 from cluster_portal.base.uploads.names import clean_name_with_extension
 from members.organisation.logo import resize_to_png
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-CheckedUploads = Mapping[str, CheckedFile | forms.ValidationError]
+CheckedUploads = dict[str, CheckResult | list[CheckResult]]
 
 
 def describe_accepted_files() -> str:
@@ -30,7 +32,7 @@ def check_uploads(application: Application, files: MultiValueDict[str, UploadedF
     """Check the uploads for which the form has a field. This is slow, so call it before taking the lock."""
     questions = [answer.question for answer in own_answers_of(application)]
     names = [question.field_name for question in questions if question.kind == FormQuestion.Kind.DOCUMENT]
-    checked = validate_attachments({name: files[name] for name in names if name in files})
+    checked: CheckedUploads = {name: check_answer_files(files.getlist(name)) for name in names}
     if logo := files.get("logo"):
         try:
             name = clean_name_with_extension(logo.name or "", ["png"])
@@ -67,9 +69,6 @@ class AttachmentField(forms.FileField):
         """Return the new file, None to keep the stored one, or False to remove it."""
         if isinstance(data, forms.ValidationError):
             raise data
-        keeps_stored = data is None and self.initial.pk
-        if self.required and not data and not keeps_stored:
-            raise forms.ValidationError(gettext("Choose a file."))
         return data
 
     def save(self, cleaned: CheckedFile | bool) -> None:

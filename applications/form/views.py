@@ -234,10 +234,10 @@ def _render_or_save_section(
     are not overwritten. `typed_before` is form data sent while the user was logged out, which is shown but not saved.
     `earlier` is a previous application from which a new draft copies its `areas` field.
     """
-    # The buttons for going back and for continuing later make the required fields optional.
+    # The buttons for going back, continuing later and adding more files make the required fields optional.
     leaving = "later" in request.POST or "back" in request.POST
     sent = request.POST if request.method == "POST" else typed_before
-    form = SECTION_FORMS[section](sent, files, instance=application, lenient=leaving)
+    form = SECTION_FORMS[section](sent, files, instance=application, lenient=leaving or "more" in request.POST)
     context: dict[str, Any] = {
         "form": form,
         "section": section,
@@ -286,6 +286,9 @@ def redirect_after_saving(
     goes to the status page instead, with a success message, after choosing to continue later (`leaving`) or while the
     coordinator waits for an answer.
     """
+    if "more" in request.POST:
+        messages.success(request, _("Saved."))
+        return redirect(section_url(application, section))
     if application.status == Status.INFORMATION_REQUESTED:
         messages.success(request, _("The change is saved. Now answer the coordinator."))
         return redirect(application)

@@ -72,11 +72,11 @@ class StoredAnswer(TypedDict):
 
 
 class OwnAnswer(NamedTuple):
-    """An answer, which may be empty, with its question as it was asked. A document's `value` is its file name."""
+    """An answer, which may be empty, with its question as it was asked. A document's `value` names its files."""
 
     question: FormQuestion
     value: str | bool = ""
-    file: "Attachment | None" = None
+    files: "Sequence[Attachment]" = ()
 
     @property
     def text(self) -> str:
@@ -106,16 +106,16 @@ def own_answers_of(application: "Application") -> list[OwnAnswer]:
     questions = [answer.question for answer in given.values()]
     if not application.submitted_at and not application.received_on:
         questions = list(FormQuestion.asked())
-    files = {}
+    attachments = []
     if questions and application.pk:
-        files = {file.question_id: file for file in application.attachments.all()}
+        attachments = list(application.attachments.all())
     answers = []
     for question in questions:
         value = given.get(question.field_name, OwnAnswer(question)).value
-        file = files.get(question.pk)
+        files = [file for file in attachments if file.question_id == question.pk]
         if question.kind == FormQuestion.Kind.DOCUMENT and application.is_editable:
-            value = file.name if file else ""
+            value = ", ".join(file.name for file in files)
         elif question.kind == FormQuestion.Kind.CHOICE and value not in question.choices:
             value = ""
-        answers.append(OwnAnswer(question, value, file))
+        answers.append(OwnAnswer(question, value, files))
     return answers

@@ -6,6 +6,7 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
+from django.utils.datastructures import MultiValueDict
 from django.utils.functional import lazy
 from django.utils.translation import gettext
 
@@ -16,6 +17,17 @@ from cluster_portal.base.uploads.chosen import KeepsFiles
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
+
+CheckResult = CheckedFile | ValidationError
+ACCEPT_WITH_OFFICE = ",".join([ACCEPT["accept"], *(f".{ending}" for ending in inspection.OFFICE_KINDS)])
+
+
+def check_document(upload: UploadedFile, *, takes_office: bool) -> CheckResult:
+    """Return the checked file, or a refusal that names it."""
+    try:
+        return validate_attachment(upload, takes_office=takes_office)
+    except ValidationError as error:
+        return ValidationError(errors_with_file_name(error, clean_line(upload.name or "")))
 
 
 class DocumentsInput(KeepsFiles):
@@ -28,26 +40,31 @@ class DocumentsField(forms.FileField):
     """A field for several uploads, including office documents. It cleans to a list of `CheckedFile`."""
 
     takes_office = True
-    widget = DocumentsInput(
-        attrs={"accept": ",".join([ACCEPT["accept"], *(f".{ending}" for ending in inspection.OFFICE_KINDS)])}
-    )
+    widget = DocumentsInput(attrs={"accept": ACCEPT_WITH_OFFICE})
+
+    @classmethod
+    def check_ahead(cls, files: MultiValueDict[str, UploadedFile], name: str) -> dict[str, list[CheckResult]]:
+        """Check the uploads of the field `name`, and return the files for a form that is validated under a lock."""
+        return {name: [check_document(upload, takes_office=cls.takes_office) for upload in files.getlist(name)]}
 
     def widget_attrs(self, widget: forms.Widget) -> dict[str, "StrOrPromise"]:
         """Add the message that `sending.js` shows instead of sending too much. A form without a preview replaces it."""
         return {"data-too-much": lazy(_describe_too_much, str)()}
 
-    def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[CheckedFile]:
+    def clean(self, data: list[UploadedFile | CheckResult] | None, initial: object = None) -> list[CheckedFile]:
         """Check each uploaded file and return them all, or raise ValidationError naming every refused file.
 
         The widget remembers the accepted files, so the user need not upload them again after an error.
         """
         files = []
         errors = []
-        for upload in data or []:
-            try:
-                files.append(validate_attachment(upload, takes_office=self.takes_office))
-            except ValidationError as error:
-                errors += errors_with_file_name(error, clean_line(upload.name or ""))
+        for item in data or []:
+            if isinstance(item, UploadedFile):
+                item = check_document(item, takes_office=self.takes_office)
+            if isinstance(item, ValidationError):
+                errors.append(item)
+            else:
+                files.append(item)
         for file in files:
             self.widget.keep(file.name, file.content)
         if errors:
@@ -59,7 +76,7 @@ class DocumentsField(forms.FileField):
 
 
 class SignedDocumentsField(DocumentsField):
-    """A field for scans and signed containers. What is signed or voted on must not be editable."""
+    """A field for scans and signed containers. What is signed must not be editable."""
 
     takes_office = False
     # Django adds `multiple` to the dictionary, which other inputs share.

@@ -15,7 +15,7 @@ from django.http.response import HttpResponseBase
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import LineField
-from cluster_portal.base.uploads.attachments import extract_pdf
+from cluster_portal.base.uploads.attachments import CheckedFile, extract_pdf
 from cluster_portal.base.uploads.files import RowFileField
 
 # The Content Security Policy for attachments. A browser's PDF viewer is an embedded object with inline styles.
@@ -69,6 +69,22 @@ class KeptFile(models.Model):
     def inner_pdfs(self) -> dict[str, str]:
         """The names of the PDFs in a signed container, by their index in `inner_files` as a URL has it."""
         return {str(index): name for index, name in enumerate(self.inner_files) if name.lower().endswith(".pdf")}
+
+
+def without_stored(files: Sequence[CheckedFile], stored: Sequence[KeptFile]) -> list[CheckedFile]:
+    """Leave out the files that are stored already, as after a double click."""
+    return [file for file in files if not any(_is_same_file(file, kept) for kept in stored)]
+
+
+def _is_same_file(file: CheckedFile, kept: KeptFile) -> bool:
+    """Compare the contents too, because phones and scanners give every page the same name."""
+    if (file.name, file.content.size) != (kept.name, kept.size):
+        return False
+    try:
+        with kept.file.storage.open(kept.file.name) as content:
+            return content.read() == b"".join(file.content.chunks())
+    except FileNotFoundError:
+        return False
 
 
 def attachment_response(request: HttpRequest, attachment: KeptFile, *, unpacks: bool = False) -> HttpResponseBase:

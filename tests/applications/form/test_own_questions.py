@@ -155,7 +155,7 @@ def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft
     [clarification] = answered_questions(draft)
     assert [(change.label, change.old, change.new) for change in clarification.changes[:-1]] == [
         ("Praėjusių metų apyvarta", "1–5 mln. €", "per 20 mln. €"),
-        ("Registro išrašas", "išrašas.pdf", "naujas.pdf"),
+        ("Registro išrašas", "išrašas.pdf", "išrašas.pdf, naujas.pdf"),
     ]
     assert "red.png" not in clarification.changes[-1].old
     assert "turnover: €1–5m" in pdf_text(render_revision_pdf(draft.revisions.first(), "en").content)

@@ -1,0 +1,98 @@
+"""The field for a document that the cluster asks for, which may consist of several files."""
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from django import forms
+from django.conf import settings
+from django.core.files.uploadedfile import UploadedFile
+from django.utils.datastructures import MultiValueDict
+from django.utils.translation import gettext as _
+
+from applications.models import Application, Attachment
+from applications.models.own_questions import OwnAnswer
+from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
+from cluster_portal.base.uploads.documents import ACCEPT_WITH_OFFICE, CheckResult, check_document
+from cluster_portal.base.uploads.kept import without_stored
+
+
+def check_answer_files(uploads: Sequence[UploadedFile]) -> list[CheckResult]:
+    if len(uploads) > settings.ATTACHMENTS_MAX:
+        return [_too_many_files_error()]
+    return [check_document(upload, takes_office=True) for upload in uploads]
+
+
+def _too_many_files_error() -> forms.ValidationError:
+    message = _("An answer can have up to %(count)d files, so these were not added. Choose fewer, or make one PDF.")
+    return forms.ValidationError(message % {"count": settings.ATTACHMENTS_MAX})
+
+
+class _Change(NamedTuple):
+    uploads: list[CheckResult]
+    removed: list[Attachment]
+
+
+class _DocumentInput(forms.FileInput):
+    template_name = "applications/document_input.html"
+    allow_multiple_selected = True
+    stored: Sequence[Attachment] = ()
+
+    def value_from_datadict(self, data: Mapping[str, object], files: MultiValueDict, name: str) -> _Change:
+        ticked = forms.CheckboxSelectMultiple().value_from_datadict(data, files, f"{name}-clear") or []
+        # The form of version 1.6.0 sends "on" to remove the whole document.
+        removed = [file for file in self.stored if str(file.pk) in ticked or "on" in ticked]
+        return _Change(super().value_from_datadict(data, files, name) or [], removed)
+
+    def get_context(self, name: str, value: object, attrs: dict[str, object] | None) -> dict[str, object]:
+        return super().get_context(name, value, attrs) | {"stored": self.stored, "change": value}
+
+
+class DocumentField(forms.FileField):
+    """A field that is bound to the result of `check_answer_files`.
+
+    If one file is refused, the others are still added. Nothing is removed then, because the refused file may have been
+    meant as a replacement.
+    """
+
+    widget: _DocumentInput
+
+    def __init__(self, answer: OwnAnswer) -> None:
+        hint = _(
+            "Up to %(count)d files of at most %(size)s each: PDF, photographs, Word, Excel, OpenDocument or signed"
+            " documents (ASiC-E, ADOC)."
+        ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
+        too_much = _("These files are too large together. Send some now, and then the rest.")
+        widget = _DocumentInput({"accept": ACCEPT_WITH_OFFICE, "data-too-much": too_much})
+        widget.stored = answer.files
+        super().__init__(label=answer.question.label, help_text=hint, widget=widget, initial=answer.files)
+        self.question = answer.question
+        self.added: list[CheckedFile] = []
+        self.removed: list[Attachment] = []
+
+    def bound_data(self, data: object, initial: object) -> object:
+        """Show the ticks again after an error. Django's file field would forget them."""
+        return data
+
+    def clean(self, data: _Change, initial: object = None) -> None:
+        errors = [result for result in data.uploads if isinstance(result, forms.ValidationError)]
+        accepted = [result for result in data.uploads if isinstance(result, CheckedFile)]
+        removed = [] if errors else data.removed
+        kept = [file for file in self.widget.stored if file not in removed]
+        added = without_stored(accepted, kept)
+        if len(kept) + len(added) > settings.ATTACHMENTS_MAX:
+            raise forms.ValidationError([*errors, _too_many_files_error()])
+        self.added = added
+        if errors:
+            raise forms.ValidationError(errors)
+        if self.required and not kept and not added:
+            raise forms.ValidationError(_("Choose a file."))
+        self.removed = removed
+
+    def save(self, application: Application) -> bool:
+        """Add and remove what `clean` has accepted, and return whether there was anything."""
+        stored = application.attachments.filter(question=self.question.pk)
+        stored.filter(pk__in=[file.pk for file in self.removed]).delete()
+        for file in self.added:
+            Attachment(application=application, role=Attachment.Role.ANSWER, question_id=self.question.pk).keep(*file)
+        self.widget.stored = list(stored)
+        return bool(self.added or self.removed)
