@@ -9,7 +9,8 @@ The verbs are in `workflow/`:
 - `meetings.py` records a meeting's decisions, and `terms.py` asks an approved applicant for the fee or signed papers.
 - `admission.py` admits the applicant, and `closing.py` rejects or closes the application.
 
-`counting.py` works out a ballot's result, and `ballot/` has the voter's pages.
+`counting.py` works out a ballot's result, and `ballot/` has the voter's pages. `terms.py` says how far an approved
+applicant is.
 
 A written vote uses the same files, which ask `procedures.py` what differs. In `questions/`:
 

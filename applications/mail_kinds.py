@@ -11,12 +11,12 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
-from applications.models import Application, ClosingReason, Meeting, Section, Stage, Status, Vote
+from applications.models import Application, ClosingReason, Meeting, Section, Status, Vote
 from applications.models.answers import Readers
 from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
 from applications.shown_answers import present_answers
-from applications.terms import describe_stages, transfer_details
+from applications.terms import Progress, describe_stages, transfer_details
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
@@ -151,7 +151,7 @@ def _ask_for_fee(context: Context) -> str:
 
 
 def _ask_for_papers(context: Context) -> str:
-    if context["application"].papers_stage != Stage.AWAITED:
+    if not Progress(context["application"]).awaits_papers:
         return ""
     return gettext("Sign the papers, and upload them on the application’s page. Any files to sign are there too.")
 

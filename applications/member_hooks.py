@@ -1,4 +1,4 @@
-"""What applications add to members: the admission, obstacles to merging or removing one, and corrected addresses."""
+"""What applications add to members: admissions, entry fees, obstacles to merging or removing, and addresses."""
 
 from django.utils import timezone
 from django.utils.formats import date_format
@@ -8,7 +8,11 @@ from django.utils.translation import gettext as _
 
 from applications import emails
 from applications.models import Application, Ballot, Meeting, Status
+from applications.terms import Phase, Progress, applications_asked_to_pay
 from applications.workflow import joining
+from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.navigation import Subject
+from members.fees.applicants import PayingApplicant
 from members.models import Member, User
 
 
@@ -35,6 +39,14 @@ def describe_admission_decision(member: Member) -> str | SafeString:
         return _("Founders’ vote of %(date)s") % {"date": date}
     # The date is that of the minutes, because a meeting may have voted weeks earlier.
     return _("Founders’ vote, minutes no. %(number)s of %(date)s") % {"date": date, "number": f"{year}-{number:02}"}
+
+
+def list_paying_applicants() -> list[PayingApplicant]:
+    applicants = []
+    for application in applications_asked_to_pay():
+        amount = require_not_none(Progress(application).asked_amount)
+        applicants.append(PayingApplicant(str(application), amount, Subject(Application, application.pk).url))
+    return applicants
 
 
 def why_cannot_merge(kept: Member, other: Member) -> str:
@@ -74,5 +86,5 @@ def follow_corrected_address(applicant: User, wrong_address: str) -> None:
         joining.send_receipt(application.revisions.filter(question="").latest("number"), "application_entered")
         if application.status == Status.INFORMATION_REQUESTED:
             emails.email_applicant(application, "information_requested")
-        elif application.answer_by:
+        elif Progress(application).phase in (Phase.AWAITED, Phase.OVERDUE):
             emails.email_applicant(application, "terms")

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from applications.models import (
     Application,
 )
-from applications.terms import describe_stages, is_to_be_told
+from applications.terms import Phase, Progress, describe_stages
 from applications.workflow import closing
 from applications.workflow.admission import build_unsaved_member
 from cluster_portal.base.dates import short_date
@@ -114,7 +114,7 @@ def describe_answers(application: Application) -> list[str]:
 def cautions_before_admission(application: Application, member: Member) -> list[str]:
     """Return what the coordinator should know before she admits the applicant as this unsaved member."""
     sentences = describe_answers(application)
-    if is_to_be_told(application):
+    if Progress(application).phase == Phase.TO_TELL:
         sentences.append(_("The applicant has not been told what remains."))
     for similar in find_similar_records(application):
         if similar.record.status == Member.Status.FORMER and similar.record != member:

@@ -16,7 +16,7 @@ from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
 from applications.permissions import BEFORE_MEETING
 from applications.shown_answers import Answer, present_answers
-from applications.terms import describe_stages, is_to_be_told
+from applications.terms import Progress, describe_stages
 from applications.workflow import balloting
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.templatetags import components
@@ -45,7 +45,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "steps": grouped_step_links(application),
         "why_open": _why_the_vote_is_open(application),
         "agenda_url": _agenda_url(application),
-        "is_to_be_told": is_to_be_told(application),
+        "progress": Progress(application),
         "stages": describe_stages(application),
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),

@@ -3,7 +3,19 @@
 from dataclasses import replace
 from typing import Any
 
-from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import (
+    BooleanField,
+    Count,
+    Exists,
+    ExpressionWrapper,
+    F,
+    Min,
+    OuterRef,
+    Q,
+    QuerySet,
+    Subquery,
+    Value,
+)
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Coalesce
 from django.http import HttpRequest
@@ -15,7 +27,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
 from applications.models.application import ApplicationQuerySet
-from applications.terms import TO_BE_TOLD
+from applications.terms import TO_BE_ADMITTED, TO_BE_TOLD, WAS_TOLD
 from applications.workflow.balloting import why_cannot_close_voting
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
@@ -79,7 +91,7 @@ def _ready_to_close(person: Account) -> QuerySet[Application]:
 
 def _describe_approval(row: Row) -> str:
     """Say which meeting or how many founders approved the application and when, unless the applicant has answered."""
-    if row.details["asked_at"]:
+    if row.details["was_told"]:
         return gettext("The applicant has answered: check what has arrived")
     if row.details["body"]:
         return join_with_dots(Status.APPROVED.label.capitalize(), row.details["body"], day_in_words(row.day))
@@ -100,13 +112,18 @@ def describe_ballot(row: Row) -> str:
 TO_ADMIT = Source(
     name="applications-approved",
     title=_("Admit the approved applicants"),
-    records=lambda person: _applications_awaiting_staff(~TO_BE_TOLD, status=Status.APPROVED, answer_by=None),
+    records=lambda person: Application.objects.filter(TO_BE_ADMITTED),
     only_if=_applications_awaiting_staff,
     page=PAGE,
     moment="decided_at",
     row_title=_("Admit %(name)s"),
     describe=_describe_approval,
-    details={"in_favour": IN_FAVOUR, "entitled": ENTITLED, "body": MEETING_BODY, "asked_at": "terms_sent_at"},
+    details={
+        "in_favour": IN_FAVOUR,
+        "entitled": ENTITLED,
+        "body": MEETING_BODY,
+        "was_told": ExpressionWrapper(WAS_TOLD, BooleanField()),
+    },
     icon="user-check",
     urgency=Urgency.DECISION,
     button=_("Admit…"),

@@ -125,8 +125,10 @@ class AdmissionTermsAdmin(DeskAdmin):
         ]
 
     def edit_view(self, request: HttpRequest, pk: int = 1) -> HttpResponse:
+        files = None
         if request.method == "POST":
+            files = DocumentsField.check_ahead(request.FILES, "new_papers")
             lock_table(AdmissionTerms)
         terms = AdmissionTerms.current()
-        step = EditTerms(submitted_data(request), request.FILES or None, record=terms, instance=terms)
+        step = EditTerms(submitted_data(request), files, record=terms, instance=terms)
         return self.run_step(request, step)

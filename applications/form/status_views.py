@@ -33,7 +33,7 @@ from applications.models.revision import answered_questions
 from applications.models.rule import describe_voting_period
 from applications.permissions import is_applicant, may_edit, may_withdraw
 from applications.shown_answers import present_answers
-from applications.terms import is_to_be_told, transfer_details
+from applications.terms import Progress, transfer_details
 from applications.workflow import joining
 from applications.workflow.admission import already_member_message, build_unsaved_member
 from applications.workflow.terms import meet_terms
@@ -170,7 +170,8 @@ def application_status_view(
     initial = {}
     if begun:
         initial["answer"] = begun.get("answer", "")
-    empty_form = TermsForm(application) if application.terms_sent_at else AnswerForm(initial=initial)
+    progress = Progress(application)
+    empty_form = TermsForm(application) if progress.was_told else AnswerForm(initial=initial)
     missing = []
     if application.is_editable:
         missing = missing_answers_with_urls(application)
@@ -187,7 +188,7 @@ def application_status_view(
         "ballot": getattr(application, "ballot", None),
         "answer_form": answer or empty_form,
         "transfer": transfer_details(application),
-        "is_to_be_told": is_to_be_told(application),
+        "progress": progress,
         "missing": missing,
         "decision": decision,
         "meeting": meeting,

@@ -6,7 +6,8 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, Stage
+from applications.models import Application
+from applications.terms import Progress
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.documents import SignedDocumentsField
 
@@ -27,10 +28,11 @@ class TermsForm(Prompts, forms.Form):
 
     def __init__(self, application: Application, *args: Any) -> None:
         super().__init__(*args)
+        progress = Progress(application)
         # After the first papers, the applicant can still add a page or the right file.
-        if not application.papers_stage:
+        if not progress.includes_papers:
             del self.fields["signed"]
-        if application.fee_stage != Stage.AWAITED:
+        if not progress.awaits_fee:
             del self.fields["has_paid"]
 
     def clean(self) -> None:

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy
 from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
-from applications.models import Application, Colleague, Stage, Status
-from applications.terms import may_have_paid
+from applications.models import Application, Colleague, Status
+from applications.terms import Progress, may_have_paid, papers_stage_at_admission
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
@@ -23,7 +23,7 @@ from cluster_portal.mail.words import Words
 from members.fees import ledger
 from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
-from members.models import Member, MembershipStep, Payment, Representative, User
+from members.models import FeeClass, Member, MembershipStep, Payment, Representative, User
 from members.people.access import access_loss_for_person, stop_future_emails
 from members.people.own_access import alerting_on_self_granted_access
 from members.staff_tasks import add_task
@@ -49,6 +49,7 @@ def admit(
     joined_on: date | None = None,
     paid: Decimal | None = None,
     paid_on: date | None = None,
+    fee_class: FeeClass | None = None,
 ) -> Application:
     """Admit the applying organisation as a member of the cluster.
 
@@ -61,10 +62,13 @@ def admit(
     announcement email. `corrections` has values for the member's fields, such as its name and logo, and leaves the
     application as it was voted on. `texts` is for the post, which by default has the applicant's quotation.
     `joined_on` is the first day of membership, and `paid` is money that arrived on `paid_on`. Both days default to
-    today. If an entry fee may have come and `paid` is None, the staff get a task to check the bank.
+    today. If an entry fee may have come and `paid` is None, the staff get a task to check the bank. `fee_class`
+    becomes the member's class of fee.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
+    if fee_class and not sees_fees(by):
+        raise Refused(_("Only those who work on fees may change them."))
     if application.status == Status.LAPSED:
         # `holds` above allows this status only if all founders recused themselves.
         outside_decision = require_non_blank_text(
@@ -77,6 +81,9 @@ def admit(
         raise Refused(message)
     member = build_unsaved_member(application, corrections)
     member.joined_on = joined_on
+    # These must be asked while a returning member is still stored as a former one.
+    first_fees = first_fees_of(application, member, fee_class)
+    is_money_expected = may_have_paid(application)
     if member.pk:
         _record_readmission(member.pk, joined_on, by)
     with alerting_on_self_granted_access(by):
@@ -84,17 +91,22 @@ def admit(
         _replace_representatives(member, application)
     if application.areas.exists() or not application.received_on:
         member.areas.set(application.areas.all())
-    first_fees = first_fees_of(application, member)
     has_fee = will_get_notice(application, first_fees, paid)
-    is_money_expected = may_have_paid(application)
     first_fees.charge()
     if paid:
         _record_payment(first_fees, paid, paid_on or timezone.localdate(), by)
-    elif paid is None and is_money_expected and first_fees.entry_fee and first_fees.entry_fee.left:
+    elif paid is None and is_money_expected:
         task = gettext_lazy("Before you send a payment notice, check whether %(name)s has paid the entry fee.")
         add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
-    set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision, answer_by=None)
+    set_status(
+        application,
+        Status.ADMITTED,
+        member=member,
+        outside_decision=outside_decision,
+        answer_by=None,
+        papers_stage=papers_stage_at_admission(application),
+    )
     if application.meeting_id is None:
         reissue_with_admission(application)
     post = publish_new_member_post(member, texts or proposed_texts(application))
@@ -113,17 +125,17 @@ def why_cannot_join_on(application: Application, day: date) -> str:
     return _("Choose a day from %(day)s until today.") % {"day": short_date(earliest)}
 
 
-def first_fees_of(application: Application, member: Member) -> FirstFees:
+def first_fees_of(application: Application, member: Member, fee_class: FeeClass | None = None) -> FirstFees:
     """Return the new member's fees, however long ago its membership began. The entry fee is what was asked for."""
-    first_fees = FirstFees(member, application.employees, entered_on=member.joined_on)
-    if first_fees.entry_fee and application.terms_fee:
-        first_fees.entry_fee.amount = application.terms_fee
-    return first_fees
+    asked = Progress(application).asked_amount
+    return FirstFees(
+        member, application.employees, entered_on=member.joined_on, asked_entry_fee=asked, fee_class=fee_class
+    )
 
 
 def will_get_notice(application: Application, first_fees: FirstFees, paid: Decimal | None) -> bool:
     """Return whether the welcome should promise a payment notice. Without an amount, the applicant's word counts."""
-    if paid is None and application.fee_stage == Stage.DONE and first_fees.entry_fee:
+    if paid is None and Progress(application).says_paid and first_fees.entry_fee:
         paid = first_fees.entry_fee.amount
     return first_fees.is_anything_owed(paid or ZERO)
 

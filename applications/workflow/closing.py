@@ -10,10 +10,16 @@ from django.utils.translation import gettext_lazy
 from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, Ballot, ClosingReason, Status
+from applications.terms import Progress
 from applications.workflow.admission import already_member_message, refuse_duplicate
 from applications.workflow.balloting import why_cannot_decide
-from applications.workflow.joining import DAYS_TO_ANSWER, has_no_sent_rejection, set_status_unless_duplicate
-from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
+from applications.workflow.joining import (
+    DAYS_TO_ANSWER,
+    end_without_admission,
+    has_no_sent_rejection,
+    set_status_unless_duplicate,
+)
+from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, verb
 from cluster_portal.base.database import lock_table
 from members.models import Member, User
 
@@ -33,7 +39,9 @@ def reject(application: Application, by: User, reason: str) -> Application:
     now = timezone.now()
     reason = require_non_blank_text(reason, _("Write the reason; the applicant will read it."))
     decided_at = application.decided_at or now
-    set_status(application, Status.REJECTED, rejection_reason=reason, decided_at=decided_at, applicant_told_at=now)
+    end_without_admission(
+        application, Status.REJECTED, rejection_reason=reason, decided_at=decided_at, applicant_told_at=now
+    )
     emails.email_applicant(application, "application_rejected")
     return application
 
@@ -68,13 +76,8 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
 
 
 def _close_and_email_applicant(application: Application, reason: str, words: str) -> None:
-    set_status(
-        application,
-        Status.CLOSED,
-        answer_by=None,
-        closing_reason=reason,
-        closing_words=words.strip(),
-        closed_at=timezone.now(),
+    end_without_admission(
+        application, Status.CLOSED, closing_reason=reason, closing_words=words.strip(), closed_at=timezone.now()
     )
     emails.cancel_unsent_emails(application, *emails.QUESTIONS, "application_entered")
     if reason != ClosingReason.SPAM:
@@ -92,7 +95,7 @@ def why_not_overdue(application: Application) -> str:
     sources=(Status.APPROVED,),
     targets=(Status.CLOSED,),
     history_line=HistoryLine(gettext_lazy("Closed because the applicant was overdue"), text="closing_words"),
-    holds=lambda application: application.terms_sent_at is not None,
+    holds=lambda application: Progress(application).was_told,
     obstacle=why_not_overdue,
 )
 def close_overdue(application: Application, by: User, words: str = "") -> Application:
@@ -141,7 +144,7 @@ def reopen(application: Application, by: User) -> Application:
     if status == Status.INFORMATION_REQUESTED:
         values["answer_by"] = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
         values["reminded_at"] = timezone.now()
-    elif application.terms_sent_at:
+    elif Progress(application).was_told:
         # The money may have come late, so the applicant stays overdue and is not asked again.
         values["answer_by"] = application.history.exclude(status=Status.CLOSED).latest("pgh_id").answer_by
     set_status_unless_duplicate(application, status, **values)

@@ -15,6 +15,7 @@ from applications import emails, submitted_copy
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Attachment, Ballot, DecisionRule, Revision, Status
 from applications.models.own_questions import own_answers_of
+from applications.terms import Progress
 from applications.workflow.admission import refuse_duplicate
 from applications.workflow.transitions import (
     Actor,
@@ -253,7 +254,7 @@ def remind_applicant(application: Application, by: None) -> Application:
     if not application.reminder_due(now):
         raise Refused(gettext("No reminder is due."))
     save_fields(application, reminded_at=now)
-    emails.email_applicant(application, "terms_reminder" if application.terms_sent_at else "answer_reminder")
+    emails.email_applicant(application, "terms_reminder" if Progress(application).was_told else "answer_reminder")
     return application
 
 
@@ -361,14 +362,20 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
     Unsent questions and requests to vote are cancelled.
     `request` describes the applicant's request if the coordinator withdraws on the applicant's behalf.
     """
-    set_status(application, Status.WITHDRAWN, answer_by=None, withdrawal_request=request)
+    end_without_admission(application, Status.WITHDRAWN, withdrawal_request=request)
     emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
-    if application.terms_fee:
-        task = _("%(name)s has withdrawn. Check whether it paid an entry fee that must be returned.")
-        add_task(application, task, {"name": application}, DeskArea.APPLICATIONS, DeskArea.FEES)
     if ballot := Ballot.objects.filter(application=application, closed_at=None).first():
         voters = emails.voter_recipients(ballot.entitled.all())
         emails.queue_application_email(application, "voting_cancelled", voters, roles=emails.VOTERS)
+
+
+def end_without_admission(application: Application, status: Status, **values: object) -> None:
+    """Save the final `status` and the field `values`. If the applicant was asked to pay, the staff get a task."""
+    set_status(application, status, answer_by=None, **values)
+    if Progress(application).asked_amount:
+        # The words must stay true if the application is reopened, or the organisation joins in another way.
+        task = _("Check the bank for an entry fee from %(name)s. Return it if the organisation does not join.")
+        add_task(application, task, {"name": application}, DeskArea.APPLICATIONS, DeskArea.FEES)
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:

@@ -8,6 +8,7 @@ from django.db.models import QuerySet, Subquery
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from cluster_portal.base.money import euros
 from members.models import FeeClass, FeeSettings
 
 EXAMPLE_ENTRY_FEE = Decimal(150)
@@ -39,6 +40,14 @@ class DescribedClass:
 def classes_with_employee_ranges() -> list[DescribedClass]:
     """Return all classes: first those by size, from the smallest, and then those that are chosen by hand."""
     return _add_employee_ranges(list(FeeClass.objects.all()))
+
+
+def class_choices() -> list[tuple[int, str]]:
+    """Return the classes with their amounts, as a form offers them. A single class leaves nothing to choose."""
+    classes = classes_with_employee_ranges()
+    if len(classes) < 2:
+        return []
+    return [(one.fee_class.pk, f"{one} – {euros(one.amount)}") for one in classes]
 
 
 def _add_employee_ranges(classes: Sequence[FeeClass]) -> list[DescribedClass]:

@@ -3,6 +3,7 @@
 from datetime import date, timedelta
 from decimal import Decimal
 
+from django.db.models import OuterRef, Q, QuerySet
 from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.translation import gettext as _
@@ -10,10 +11,22 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
 from members.fees.yearly_amounts import SuggestedFee, suggest_yearly_fees
-from members.models import Fee, FeeSettings, Member, MembershipStep
+from members.models import Billing, Fee, FeeClass, FeeSettings, Member, MembershipStep
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
 ENTRY_FEE_CHARGED_WITHIN = timedelta(days=90)
+
+
+def exempt_from_entry_fee(
+    company_code: str | OuterRef, vat_code: str | OuterRef, pk: int | None = None
+) -> QuerySet[Member]:
+    """Return the former members with one of these codes, or this primary key.
+
+    They pay no entry fee when they return. The ledger is not asked, because their first may be older than the portal.
+    """
+    same_company_code = Q(company_code=company_code) & ~Q(company_code="")
+    same_vat_code = Q(vat_code=vat_code) & ~Q(vat_code="")
+    return Member.objects.filter(same_company_code | same_vat_code | Q(pk=pk), status=Member.Status.FORMER)
 
 
 class FirstFees:
@@ -22,13 +35,23 @@ class FirstFees:
     There are none if the cluster charges no fees, or if that day is not recent.
     """
 
-    def __init__(self, member: Member, stated_size: int | None = None, entered_on: date | None = None) -> None:
-        """Work out the fees, without saving them.
+    def __init__(
+        self,
+        member: Member,
+        stated_size: int | None = None,
+        entered_on: date | None = None,
+        *,
+        asked_entry_fee: Decimal | None = None,
+        fee_class: FeeClass | None = None,
+    ) -> None:
+        """Work out the fees, without saving them. A returning member must still be stored as a former one.
 
         `stated_size` is the number of employees in the member's application. A day of joining also counts as recent if
-        it is near `entered_on`, the day on which the joining was first entered.
+        it is near `entered_on`, the day on which the joining was first entered. `asked_entry_fee` replaces the amount
+        in the settings, and `fee_class` becomes the member's class.
         """
         self.member = member
+        self.fee_class = fee_class
         self.entry_fee: Fee | None = None
         self.suggested_fees: list[SuggestedFee] = []
         # A returning member can already have yearly fees for these years. They stay as they are.
@@ -41,18 +64,17 @@ class FirstFees:
         if joined_on < timezone.localdate() - ENTRY_FEE_CHARGED_WITHIN and not was_recent:
             return
 
+        amount = asked_entry_fee or fee_settings.entry_fee
+        if amount and not exempt_from_entry_fee(member.company_code, member.vat_code, member.pk).exists():
+            self.entry_fee = Fee(member=member, year=joined_on.year, kind=Fee.Reason.ENTRY, amount=amount)
         charged = Fee.objects.none()
         if member.pk:
             charged = Fee.objects.filter(member=member, amount__gt=0)
-        if fee_settings.entry_fee and not charged.filter(kind=Fee.Reason.ENTRY).exists():
-            self.entry_fee = Fee(
-                member=member, year=joined_on.year, kind=Fee.Reason.ENTRY, amount=fee_settings.entry_fee
-            )
         for year in _years_to_charge(joined_on):
             if existing := charged.filter(kind=Fee.Reason.YEARLY, year=year).first():
                 self.existing.append(existing)
             else:
-                self.suggested_fees += suggest_yearly_fees([member], year, stated_size)
+                self.suggested_fees += suggest_yearly_fees([member], year, stated_size, fee_class)
 
     @cached_property
     def fees(self) -> list[Fee]:
@@ -96,6 +118,8 @@ class FirstFees:
 
     def charge(self) -> None:
         """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
+        if self.fee_class:
+            Billing.objects.update_or_create(member=self.member, defaults={"fee_class": self.fee_class})
         if fees := self.fees:
             ledger.charge_fees(fees)
 

@@ -112,12 +112,14 @@ def _dropped_on_leaving_filter() -> Exists:
     return Exists(steps.alias(new_amount=Cast(text, EuroField())).filter(new_amount=ZERO))
 
 
-def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[SuggestedFee]:
+def suggest_yearly_fees(
+    members: Sequence[Member], year: int, stated_size: int | None = None, chosen_class: FeeClass | None = None
+) -> list[SuggestedFee]:
     """Return a suggested fee for each of these members, which may be unsaved. Nothing is written.
 
     The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
     is empty if the cluster has no classes. `stated_size` is the number of employees in an application, which is newer
-    than a returning member's yearly figures.
+    than a returning member's yearly figures. `chosen_class` is a choice that is not stored yet.
     """
     classes = list(FeeClass.objects.all())
     if not classes:
@@ -136,7 +138,7 @@ def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int |
 
     suggestions = []
     for member in members:
-        fee_class = chosen_classes.get(member.pk)
+        fee_class = chosen_class or chosen_classes.get(member.pk)
         goes_by_size = size_matters and fee_class is None
         employees = None
         if goes_by_size and stated_size is not None:

@@ -1,4 +1,4 @@
-"""Notices slow work on a text while the portal holds a database lock."""
+"""Notices slow work on a text or an upload while the portal holds a database lock."""
 
 import traceback
 from contextlib import contextmanager
@@ -8,6 +8,7 @@ from django.db import connection
 
 from cluster_portal.base.forms import editor
 from cluster_portal.base.text.converting import SimpleConverter
+from cluster_portal.base.uploads import documents
 from news import text
 from news.mail import mail_kinds
 from news.proposals import forms
@@ -35,8 +36,8 @@ def portal_transaction():
 
 
 @contextmanager
-def watching_locks(monkeypatch):
-    """Yield a list that gets the call stack of each rendering or conversion under a lock."""
+def watching_locks(monkeypatch, *, uploads=False):
+    """Yield a list that gets the call stack of each rendering, conversion or check of `uploads` under a lock."""
     offences = []
     with_locks = set()
 
@@ -46,15 +47,17 @@ def watching_locks(monkeypatch):
         return execute(sql, *arguments)
 
     def watched(function):
-        def call(*arguments):
+        def call(*arguments, **options):
             if portal_transaction() in with_locks:
                 offences.append("".join(line for line in traceback.format_stack() if "site-packages" not in line))
-            return function(*arguments)
+            return function(*arguments, **options)
 
         return call
 
     monkeypatch.setattr(text.MARKDOWN, "render", watched(text.MARKDOWN.render))
     monkeypatch.setattr(SimpleConverter, "markdown", watched(SimpleConverter.markdown))
+    if uploads:
+        monkeypatch.setattr(documents, "validate_attachment", watched(documents.validate_attachment))
     forget_texts()
     request_started.connect(forget_texts)
     with connection.execute_wrapper(note_lock):

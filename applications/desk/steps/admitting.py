@@ -9,6 +9,7 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.safestring import SafeString, mark_safe
+from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -16,7 +17,9 @@ from applications import emails
 from applications.desk import applicant_checks
 from applications.desk.steps.announcement import AnnouncementForm
 from applications.desk.steps.base import ApplicationStep, date_picker_field
-from applications.models import Colleague, Status
+from applications.models import Colleague, FormQuestion, Status
+from applications.models.own_questions import load_answers
+from applications.terms import Progress
 from applications.workflow import admission
 from cluster_portal.base.dates import day_until_now, short_date
 from cluster_portal.base.money import AmountField, euros
@@ -28,10 +31,12 @@ from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current_wording, wording_errors
+from members.fees.classes import class_choices, depends_on_size
+from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
 from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mail.mailings import recipients_by_member
-from members.models import Member, User
+from members.models import Billing, FeeClass, Member, User
 from members.people.mail_kinds import name_and_email
 from news.article import cards_beside
 from news.mail.audiences import subscriber_audience
@@ -91,19 +96,44 @@ class Admit(ApplicationStep):
         return self.post_form.is_multipart()
 
     def adapt_to(self, user: Account) -> None:
-        """Show the first fees to staff who may see fees, and let them enter a payment."""
+        """Show the first fees to staff who may see fees, and let them choose the class and enter a payment."""
         self.shows_fees = sees_fees(user)
         if self.shows_fees:
+            self.offer_fee_classes()
             self.fields["paid"] = AmountField(
                 label=gettext("Amount received, €"),
                 help_text=applicant_checks.describe_recorded_payments(self.record),
                 # A field that is overlooked would lead to a notice for money that has been paid.
-                required=self.record.terms_fee is not None,
+                required=Progress(self.record).asked_amount is not None,
                 error_messages={"required": gettext("Enter the amount that has arrived, or 0.")},
             )
             self.fields["paid_on"] = date_picker_field(
                 label=gettext("Received on"), required=False, validators=[day_until_now]
             )
+
+    def offer_fee_classes(self) -> None:
+        choices: list[tuple[int | str, str]] = [*class_choices()]
+        if not choices:
+            return
+        billings = Billing.objects.filter(member=admission.build_unsaved_member(self.record).pk)
+        earlier_class = billings.values_list("fee_class", flat=True).first()
+        if not earlier_class and depends_on_size(list(FeeClass.objects.all())):
+            choices.insert(0, ("", gettext("By the number of employees")))
+        # A cluster whose classes go by turnover or the like asks for it with a list of choices.
+        hints = [gettext("The class also applies in later years.")]
+        for answer in load_answers(self.record.own_answers):
+            if answer.question.kind == FormQuestion.Kind.CHOICE and answer.value:
+                hints.append(f"{answer.question} – {answer.text}.")
+        field = forms.ModelChoiceField(
+            FeeClass.objects.all(),
+            label=capfirst(gettext("class of fee")),
+            help_text=" ".join(hints),
+            widget=forms.RadioSelect,
+            initial=earlier_class,
+            required=False,
+        )
+        field.choices = choices
+        self.fields["fee_class"] = field
 
     def add_announcement_fields(self, language: str, label_suffix: str) -> None:
         usual = current_wording(self.announcement, language)
@@ -168,6 +198,7 @@ class Admit(ApplicationStep):
             "joined_on": self.cleaned_data.get("joined_on"),
             "paid": self.cleaned_data.get("paid"),
             "paid_on": self.cleaned_data.get("paid_on"),
+            "fee_class": self.cleaned_data.get("fee_class"),
         }
 
     def preview(self) -> Preview:
@@ -189,7 +220,7 @@ class Admit(ApplicationStep):
         if member.address:
             sentences.append(gettext("Its page will show this address: %(address)s") % {"address": member.address})
         if self.shows_fees:
-            sentences += admission.first_fees_of(application, member).describe_fees()
+            sentences += self.first_fees.describe_fees()
         return Preview([*sentences, *self.describe_payment()], letters=self.letters())
 
     def describe_payment(self) -> list[str]:
@@ -219,6 +250,11 @@ class Admit(ApplicationStep):
         member.joined_on = self.shown_value("joined_on") or member.joined_on
         return member, build_new_member_post(member, self.post_form.texts())
 
+    @cached_property
+    def first_fees(self) -> FirstFees:
+        member, _post = self.unsaved_member_and_post
+        return admission.first_fees_of(self.record, member, self.shown_value("fee_class"))
+
     def post_html(self) -> SafeString:
         """Return the post's text in the active language, without its link to a page that does not exist yet."""
         _member, post = self.unsaved_member_and_post
@@ -246,8 +282,7 @@ class Admit(ApplicationStep):
         words = None
         if self.is_bound and not any(field.errors for field in self.announcement_fields):
             words = self.cleaned_data.get("words")
-        first_fees = admission.first_fees_of(self.record, member)
-        has_fee = admission.will_get_notice(self.record, first_fees, self.shown_value("paid"))
+        has_fee = admission.will_get_notice(self.record, self.first_fees, self.shown_value("paid"))
         emails.notify_of_admission(self.record, member, post, words, put=preview, has_fee=has_fee)
         send_post(post, subscriber_audience(post), put=preview)
         return preview.letters

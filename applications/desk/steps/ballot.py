@@ -15,6 +15,7 @@ from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.models import Ballot, DecisionRule, Status
 from applications.models.rule import describe_quorum_and_majority
+from applications.terms import Progress
 from applications.workflow import balloting
 from applications.workflow.meetings import why_no_meetings
 from applications.workflow.transitions import Verb
@@ -178,7 +179,7 @@ class ReopenVoting(ExtendVoting):
     days = forms.IntegerField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
 
     def preview(self) -> Preview:
-        if self.record.terms_sent_at:
+        if Progress(self.record).was_told:
             effect = _("The applicant is emailed that the decision is being reviewed, and asked not to pay or sign.")
         elif self.record.status == Status.APPROVED:
             effect = _(

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.models import Application, ApplicationHistory, Meeting, Status
+from applications.terms import Progress
 from applications.workflow import meetings
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
@@ -209,7 +210,7 @@ class TakeBackRecord(ApplicationStep):
             gettext("This application waits for a decision again. The meeting’s other decisions stay."),
             gettext("The history keeps both the record and its cancellation."),
         ]
-        if self.record.terms_sent_at:
+        if Progress(self.record).was_told:
             sentences.append(
                 gettext("The applicant is emailed that the decision is being reviewed, and asked not to pay or sign.")
             )

@@ -1,12 +1,15 @@
 """Steps between approval and admission: telling the applicant what remains, and what follows from its answer."""
 
+from collections.abc import Mapping
 from copy import copy
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.core.files.base import ContentFile
+from django.core.files.uploadedfile import UploadedFile
 from django.utils import timezone, translation
+from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
@@ -14,16 +17,19 @@ from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.desk.terms import PapersForm
 from applications.form.terms import signed_papers_field
-from applications.models import AdmissionTerms, Application, Stage, TermsFile
-from applications.models.terms import WORDS_LENGTH_MAX, settings_with_entry_fee
-from applications.terms import is_to_be_told, needs_fee, needs_papers
+from applications.models import AdmissionTerms, Application, TermsFile
+from applications.models.terms import WORDS_LENGTH_MAX
+from applications.terms import Phase, Progress, needs_fee, needs_papers
 from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.money import CENT, AmountField
 from cluster_portal.base.uploads.attachments import CheckedFile
-from cluster_portal.base.uploads.documents import RemovedFilesField
+from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField, SignedDocumentsField
+from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
-from members.models import User
+from members.fees.permissions import sees_fees
+from members.models import FeeSettings, User
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -36,7 +42,7 @@ class SendTerms(ApplicationStep, PapersForm):
     title = _("Tell the applicant what remains")
     button = _("Send to the applicant")
     done = _("The applicant is being told what remains.")
-    field_order = ("reason", "asks_fee", "asks_papers", "answer_by", "words")
+    field_order = ("reason", "asks_fee", "amount", "asks_papers", "answer_by", "words")
     prompts = {
         "reason": _("Write the reason; the applicant will read it."),
         "answer_by": _("Enter the last day for the answer."),
@@ -50,39 +56,56 @@ class SendTerms(ApplicationStep, PapersForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         application = self.record
-        if application.terms_sent_at:
+        progress = Progress(application)
+        if progress.was_told:
             self.initial["words"] = application.terms_words
-            self.initial["asks_fee"] = application.fee_stage == Stage.AWAITED
+            self.initial["asks_fee"] = progress.awaits_fee
             # Where no fee was asked for, only the papers can be the reason.
-            self.initial["asks_papers"] = application.papers_stage == Stage.AWAITED or not application.fee_stage
+            self.initial["asks_papers"] = progress.awaits_papers or not (progress.awaits_fee or progress.says_paid)
         else:
             del self.fields["reason"]
             with translation.override(application.applicant.language):
                 self.initial["words"] = AdmissionTerms.current().instructions
-            self.initial["asks_fee"] = application.fee_stage != Stage.DONE
-            self.initial["asks_papers"] = application.papers_stage != Stage.DONE
+            self.initial["asks_fee"] = not progress.says_paid
+            self.initial["asks_papers"] = not progress.has_papers
         days = joining.DAYS_TO_ANSWER
         if needs_fee(application):
-            days = settings_with_entry_fee().get().days_to_pay
+            days = FeeSettings.objects.get().days_to_pay
         else:
             del self.fields["asks_fee"]
         self.initial["answer_by"] = timezone.localdate() + timedelta(days=days)
         hint = gettext("Check it against your rules. The decision was taken on %(day)s.")
         self.fields["answer_by"].help_text = hint % {"day": short_date(timezone.localdate(application.decided_at))}
-        if application.terms_sent_at and application.papers_stage:
+        if progress.was_told and progress.includes_papers:
             self.offer_papers(application.papers_to_sign)
         elif needs_papers(application):
             self.offer_papers(application.papers_to_sign or TermsFile.objects.all())
         else:
             del self.fields["asks_papers"]
 
+    def adapt_to(self, user: Account) -> None:
+        asked = Progress(self.record).asked_amount
+        if asked and "asks_fee" in self.fields and sees_fees(user):
+            self.fields["amount"] = AmountField(
+                label=gettext("Entry fee, €"),
+                help_text=gettext("This is the whole fee, including any part that is paid. Admission charges it."),
+                initial=asked,
+                least=CENT,
+                required=False,
+            )
+            self.order_fields(self.field_order)
+
+    @classmethod
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
+        return DocumentsField.check_ahead(files, "new_papers")
+
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
-        return _("Ask again or set a new date") if application.terms_sent_at else cls.title
+        return _("Ask again or set a new date") if Progress(application).was_told else cls.title
 
     @classmethod
     def is_usual_for(cls, application: Application) -> bool:
-        return application.is_overdue or is_to_be_told(application)
+        return Progress(application).phase in (Phase.TO_TELL, Phase.OVERDUE)
 
     def clean_papers(self) -> list[CheckedFile]:
         """Return copies of the ticked files."""
@@ -103,6 +126,10 @@ class SendTerms(ApplicationStep, PapersForm):
             raise forms.ValidationError(gettext("Tick what the applicant must do."))
         if cleaned.get("new_papers") and not cleaned.get("asks_papers"):
             self.add_error("asks_papers", gettext("Tick this to send the files."))
+        if cleaned.get("amount") and "amount" in self.changed_data:
+            self.log_message = gettext_noop("The entry fee was corrected")
+            if not cleaned.get("asks_fee"):
+                self.add_error("asks_fee", gettext("Tick this to ask for the new amount."))
         return cleaned
 
     def request(self) -> terms.Request:
@@ -112,6 +139,7 @@ class SendTerms(ApplicationStep, PapersForm):
             asks_papers=bool(self.shown_value("asks_papers")),
             words=self.shown_value("words") or "",
             reason=self.shown_value("reason") or "",
+            amount=self.shown_value("amount"),
         )
 
     def preview(self) -> Preview:
@@ -145,6 +173,10 @@ class AttachPapers(ApplicationStep):
             removed.choices = list(papers)
             self.fields["removed"] = removed
 
+    @classmethod
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
+        return SignedDocumentsField.check_ahead(files, "signed")
+
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
         if cleaned.get("removed"):
@@ -154,4 +186,7 @@ class AttachPapers(ApplicationStep):
         return cleaned
 
     def preview(self) -> Preview:
-        return Preview([_("The applicant is no longer asked for the papers. It can open them, but the voters cannot.")])
+        sentences = [_("The applicant is no longer asked for the papers. It can open them, but the voters cannot.")]
+        if Progress(self.record).has_papers:
+            sentences.append(_("If you remove all the files, the papers are awaited again. Nobody is emailed now."))
+        return Preview(sentences)

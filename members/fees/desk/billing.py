@@ -17,7 +17,7 @@ from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.billing import ENTER_EMAIL, billing_details_of
-from members.fees.classes import classes_with_employee_ranges
+from members.fees.classes import class_choices
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
 from members.fees.mail.missed_notices import return_missed_notices_to_desk
@@ -63,14 +63,13 @@ class ChangeBilling(Step[Member]):
         self.back = back
         super().__init__(*args, record=record, **kwargs)
         self.initial.update(email=self.billing.email, fee_class=self.billing.fee_class_id or "")
-        classes = classes_with_employee_ranges()
-        if len(classes) < 2:
+        if choices := class_choices():
+            cast(forms.ChoiceField, self.fields["fee_class"]).choices = [
+                ("", _("By the number of employees")),
+                *choices,
+            ]
+        else:
             del self.fields["fee_class"]
-            return
-        cast(forms.ChoiceField, self.fields["fee_class"]).choices = [
-            ("", _("By the number of employees")),
-            *((one.fee_class.pk, f"{one} – {euros(one.amount)}") for one in classes),
-        ]
 
     def state(self) -> str:
         """Return the stored class and billing email as one string, by which an outdated page is detected."""

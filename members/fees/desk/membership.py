@@ -303,8 +303,9 @@ class ChargesReadmissionFees(DatedStep):
     def take(self, by: User) -> "StrOrPromise":
         # Correcting the day months later must not lose the fees that the first attempt was charged.
         entered_on = day_readmission_first_entered(self.record)
+        first_fees = self._first_fees(self.cleaned_data["day"], entered_on)
         message = super().take(by)
-        if first_fees := self._first_fees(self.cleaned_data["day"], entered_on):
+        if first_fees:
             first_fees.charge()
         else:
             access.restore_fees_cut_on_leaving(self.record, by)

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
+from members.fees.applicants import find_paying_applicants
 from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
 from members.fees.permissions import may_open_fees
@@ -58,9 +59,11 @@ class SwitchFeesOff(Step[FeeSettings]):
 
     @classmethod
     def obstacle(cls, record: FeeSettings) -> str:
-        """Return a refusal if any fee exists, even one of a member that was entered by mistake, or else ""."""
+        """Return a refusal if an applicant was asked to pay, or any fee exists, even of a member entered by mistake."""
         if Fee._base_manager.exists():
             return _("Members have been charged fees, and those stay on record.")
+        if find_paying_applicants():
+            return _("An applicant has been asked for the entry fee, and its application is still open.")
         return ""
 
     def preview(self) -> Preview:

@@ -22,7 +22,9 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import StepRefused
+from members.fees.applicants import find_paying_applicants
 from members.fees.demo_statement import has_sample, sample_statement
 from members.fees.desk.base import year_url
 from members.fees.desk.dismissing import DISMISSED
@@ -149,6 +151,8 @@ def _show_review(fee_admin: DeskAdmin, request: HttpRequest, review: StatementRe
         review=review,
         page=ReviewPage(review),
         gaps=gap_warnings(FeeSettings.objects.get(), review.statement.periods),
+        applicants=find_paying_applicants(),
+        may_open_applications=works_on(request.user, DeskArea.APPLICATIONS),
         packed=packed,
         back=reverse("admin:fees"),
     )

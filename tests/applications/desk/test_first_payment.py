@@ -5,22 +5,31 @@ from decimal import Decimal
 
 import pytest
 from django.utils import timezone
+from lxml import html
 
-from applications.models import Application
+from applications.exceptions import Refused
+from applications.models import AdmissionTerms, Application
 from applications.models.application import end_of_day
+from applications.models.own_questions import OwnAnswer
 from applications.terms import needs_fee, transfer_details
+from applications.workflow import admission, joining
+from applications.workflow.terms import Request, send_terms
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
+from members.fees.desk.settings import SwitchFeesOff
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.statements.example import ExampleEntry
-from members.models import FeeSettings, Payment
+from members.fees.yearly_amounts import suggest_yearly_fees
+from members.models import Billing, FeeClass, FeeSettings, Payment
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
+from tests.support.applications.own_questions import ask
 from tests.support.applications.terms import answer, logged_in, set_terms, take
 from tests.support.fees import factories as fees
 from tests.support.fees import statement_review as review
+from tests.support.forms import filled_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 PAID_ON = date(2025, 12, 30)
@@ -55,6 +64,10 @@ def former(application, coordinator):
 
 def books(application):
     return list(application.member.fees.values_list("kind", "year", "amount", "paid"))
+
+
+def reminder():
+    return " ".join(OutgoingMail.objects.get(kind="terms_reminder").text.split())
 
 
 def promises_notice():
@@ -93,10 +106,85 @@ def test_the_new_years_fee_follows_if_the_others_have_theirs(application, desk):
     assert (application.member.joined_on, Payment.objects.get().day) == (PAID_ON, PAID_ON)
 
 
-def test_the_entry_fee_stays_as_it_was_asked_for(application, desk, credit):
-    FeeSettings.objects.update(entry_fee=400)
+@pytest.mark.parametrize(("entry_fee", "asks_fee"), [(400, True), (0, True), (300, False)])
+def test_the_entry_fee_stays_as_it_was_asked_for_but_goes_to_todays_payee(
+    application, desk, credit, entry_fee, asks_fee
+):
+    FeeSettings.objects.update(entry_fee=entry_fee, payee="Naujas gavėjas")
+    AdmissionTerms.objects.update(asks_fee=asks_fee)
+    assert take(desk, application, "send_terms", reason="Naujas terminas.", amount="").status_code == 302
+    assert "300 € Gavėjas: Naujas gavėjas" in reminder()
     take(desk, application, "admit", **ARRIVED)
     assert books(application)[0] == ("entry", 2025, 300, 300)
+
+
+def test_the_amount_is_corrected_only_by_asking_for_it(application, desk, credit):
+    AdmissionTerms.objects.update(asks_papers=True)
+    typed = {"reason": "Klaida.", "amount": "150,50", "asks_papers": "on"}
+    assert list(take(desk, application, "send_terms", **typed, asks_fee="").context["step"].errors) == ["asks_fee"]
+    take(desk, application, "send_terms", **typed)
+    assert "150,50 €" in reminder()
+    take(desk, application, "admit", paid="0")
+    assert books(application)[0] == ("entry", 2026, Decimal("150.50"), 0)
+
+
+def test_fees_stay_on_while_an_applicant_is_asked_to_pay(application, credit):
+    assert "stojamąjį" in SwitchFeesOff.obstacle(FeeSettings.current())
+    joining.withdraw(application, application.applicant)
+    assert SwitchFeesOff.obstacle(FeeSettings.current()) == ""
+
+
+def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(application, desk, credit):
+    def listed(client):
+        rows = html.fromstring(review.upload(client, credit).text).xpath("//*[@aria-labelledby='applicants']//li")
+        return [(row.text_content().split()[0], row.findtext("b").split(), row.xpath(".//a/@href")) for row in rows]
+
+    FeeSettings.objects.update(entry_fee=400)
+    assert listed(desk) == [("Alfa", ["300", "€"], [url(application)])]
+    assert listed(logged_in(factories.person(is_staff=True, desk_areas=["fees"]))) == [("Alfa", ["300", "€"], [])]
+    take(desk, application, "admit", **ARRIVED)
+    assert listed(desk) == []
+
+
+def test_the_class_is_chosen_for_the_first_fee_and_later_years(application, desk):
+    assert 'name="fee_class"' not in desk.get(url(application, "admit")).text
+    large = FeeClass.objects.create(name_lt="Per 10 mln. €", amount=2400)
+    Application.objects.update(own_answers=[OwnAnswer(ask("choice"), "per 20 mln. €").as_stored()])
+    page = take(desk, application, "admit", fee_class=large.pk, _preview="")
+    assert "apyvarta – per 20 mln. €" in page.text
+    assert "(Per 10 mln. €)" in " ".join(page.context["preview"].lines)
+    take(desk, application, "admit", fee_class=large.pk)
+    assert books(application)[1] == ("yearly", 2026, 2400, 0)
+    assert suggest_yearly_fees([application.member], 2027)[0].amount == 2400
+
+
+def test_a_returning_member_keeps_its_class_unless_another_is_chosen(application, desk, former):
+    large = FeeClass.objects.create(name_lt="Dideli", amount=2400)
+    Billing.objects.create(member=former, fee_class=large, email="apskaita@example.org")
+    assert filled_in(desk.get(url(application, "admit")), "seen")["fee_class"] == str(large.pk)
+    take(desk, application, "admit", fee_class=FeeClass.objects.get(amount=600).pk)
+    assert (books(application), Billing.objects.get().email) == ([("yearly", 2026, 600, 0)], "apskaita@example.org")
+
+
+@pytest.mark.parametrize("code", ["company_code", "vat_code"])
+def test_a_former_member_whose_entry_fee_is_unknown_pays_none(application, desk, coordinator, code):
+    Application.objects.update(vat_code="LV40003032949")
+    AdmissionTerms.objects.update(asks_papers=True)
+    application.refresh_from_db()
+    factories.member(status="former", **{code: getattr(application, code)})
+    assert 'name="asks_fee"' not in desk.get(url(application, "send_terms")).text
+    with pytest.raises(Refused):
+        send_terms(application, coordinator, Request(date(2026, 2, 1), asks_fee=True))
+    take(desk, application, "admit")
+    assert (books(application), Task.objects.count()) == ([("yearly", 2026, 600, 0)], 0)
+
+
+def test_a_former_member_that_was_asked_by_mistake_pays_its_yearly_fee_with_the_money(
+    application, desk, credit, former
+):
+    assert "nebus priskaičiuotas" in desk.get(url(application, "admit")).text
+    take(desk, application, "admit", paid="300", paid_on=PAID_ON)
+    assert books(application) == [("yearly", 2026, 600, 300)]
 
 
 def test_an_old_day_has_its_fees_and_stands_in_the_minutes(desk, applicant, coordinator, founders):
@@ -134,13 +222,13 @@ def test_a_returning_member_pays_no_second_entry_fee_and_joins_after_it_left(app
     assert former.steps.first().day == PAID_ON
 
 
-def test_a_returning_members_booked_money_is_shown_and_covers_its_fees(application, desk, former, credit):
+def test_a_returning_members_booked_money_is_shown_and_covers_its_fees(application, desk, former):
     old_fee = fees.fee(former, year=2024)
     fees.payment(old_fee, day=date(2024, 2, 2))
     fees.payment(old_fee, "350", day=PAID_ON)
     assert "350" in desk.get(url(application, "admit")).context["step"]["paid"].help_text
     take(desk, application, "admit", joined_on=PAID_ON, paid="0")
-    assert books(application)[1:] == [("entry", 2025, 300, 300), ("yearly", 2025, 50, 50)]
+    assert books(application)[1:] == [("yearly", 2025, 50, 50)]
     assert not promises_notice()
     assert not Task.objects.exists()
 
@@ -152,3 +240,16 @@ def test_staff_without_fees_record_no_money_and_leave_a_task(application, coordi
     take(colleague, application, "admit", **ARRIVED)
     assert not Payment.objects.exists()
     assert Task.objects.get().assignee == coordinator
+
+
+def test_the_verbs_let_only_staff_of_fees_change_money(application, credit):
+    large = FeeClass.objects.create(name_lt="Dideli", amount=2400)
+    colleague = factories.person(is_staff=True, desk_areas=["applications"])
+    assert 'name="amount"' not in logged_in(colleague).get(url(application, "send_terms")).text
+    assert 'name="fee_class"' not in logged_in(colleague).get(url(application, "admit")).text
+    with pytest.raises(Refused):
+        admission.admit(application, colleague, paid=Decimal(300))
+    with pytest.raises(Refused):
+        admission.admit(application, colleague, fee_class=large)
+    with pytest.raises(Refused):
+        send_terms(application, colleague, Request(date(2026, 2, 1), asks_fee=True, amount=Decimal(1)))

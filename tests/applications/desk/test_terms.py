@@ -11,21 +11,26 @@ from django.utils import timezone
 from applications.desk.open_list import group_open_applications
 from applications.desk.steps import grouped_step_links
 from applications.member_hooks import follow_corrected_address
-from applications.models import AdmissionTerms, Application, TermsFile
+from applications.models import AdmissionTerms, Application, Attachment, TermsFile
 from applications.models.application import end_of_day
 from applications.tasks import remind_applicants
 from applications.vote_links import VoteLink
-from applications.workflow import joining, terms
+from applications.workflow import closing, terms
+from applications.workflow.meetings import take_back_record
+from applications.workflow.transitions import VERBS
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.uploads.attachments import validate_attachment
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
 from tests.support.applications.terms import SETTINGS, WORD, answer, logged_in, pdf, set_terms, take
-from tests.support.applications.verbs import steps
+from tests.support.applications.verbs import arguments, steps
 from tests.support.forms import filled_in
+from tests.support.locks import watching_locks
 from tests.support.markup import markup
+from tests.support.uploads import PDF
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 IBAN = "LT12 1000 0111 0100 1000"
@@ -255,9 +260,95 @@ def test_a_wrong_scan_can_be_removed(asked, desk):
     assert asked.signed_papers.get().name == "pasirašyta.pdf"
 
 
-def test_a_withdrawal_leaves_a_task_to_check_the_money(asked, applicant):
-    joining.withdraw(asked, applicant)
-    assert Task.objects.get().record == asked
+def test_without_its_only_scan_the_applicant_is_awaited_again(asked, desk, coordinator):
+    last_day = asked.answer_by
+    answer(asked, has_paid="on", signed=pdf())
+    take(desk, asked, "attach_papers", removed=asked.signed_papers.get().pk)
+    assert (asked.papers_stage, asked.answer_by, listed_as(coordinator)) == ("awaited", last_day, "answers")
+
+
+@pytest.mark.parametrize(("is_told", "listed"), [(False, "to-tell"), (True, "approved")])
+def test_removing_papers_that_nobody_asked_for_awaits_none(approved, desk, coordinator, is_told, listed):
+    set_terms()
+    if is_told:
+        take(desk, approved, "send_terms", asks_papers="")
+        answer(approved, has_paid="on")
+    take(desk, approved, "attach_papers", signed=pdf())
+    take(desk, approved, "attach_papers", removed=approved.signed_papers.get().pk)
+    assert (approved.papers_stage, listed_as(coordinator)) == ("", listed)
+
+
+def test_two_pages_of_one_name_and_size_are_both_kept(asked):
+    for page in (b"1", b"2"):
+        answer(asked, signed=SimpleUploadedFile("scan.pdf", PDF + page))
+    assert [logged_in(asked.applicant).get(paper.get_absolute_url()).getvalue() for paper in asked.signed_papers] == [
+        PDF + b"1",
+        PDF + b"2",
+    ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_told", [True, False])
+def test_papers_are_missed_and_attached_after_the_admission(approved, desk, is_told):
+    def are_missed():
+        return ["dokumentų negauta" in desk.get(url(approved)).text, "dokumentų dar negavome" in own_page(approved)]
+
+    set_terms(fee=False)
+    if is_told:
+        take(desk, approved, "send_terms")
+    take(desk, approved, "admit")
+    AdmissionTerms.objects.update(asks_papers=False)
+    assert are_missed() == [True, True]
+    take(desk, approved, "attach_papers", signed=pdf())
+    assert (approved.status, are_missed()) == ("admitted", [False, False])
+    take(desk, approved, "attach_papers", removed=approved.signed_papers.get().pk)
+    assert are_missed() == [True, True]
+
+
+def test_papers_are_checked_before_the_lock(asked, desk, applicant, monkeypatch):
+    letter = factories.submitted(applicant, received_on=timezone.localdate())
+    with watching_locks(monkeypatch, uploads=True) as offences:
+        responses = [
+            desk.post(SETTINGS, filled_in(desk.get(SETTINGS)) | {"new_papers": pdf()}),
+            take(desk, asked, "send_terms", reason="Nauja sutartis.", new_papers=pdf()),
+            answer(asked, signed=pdf()),
+            take(desk, asked, "attach_papers", signed=pdf("priedas.pdf")),
+            take(desk, letter, "correct", document=pdf()),
+        ]
+    assert ({response.status_code for response in responses}, offences) == ({302}, [])
+
+
+def test_an_applicant_is_not_overdue_on_its_last_day(asked, clock):
+    clock.moment = end_of_day(asked.answer_by)
+    assert "close_overdue" not in steps(asked)
+    clock.move(seconds=1)
+    assert "close_overdue" in steps(asked)
+
+
+def test_voters_cannot_read_a_closed_application(asked, coordinator, founders):
+    voter = logged_in(founders[0].voter)
+    scan = Attachment(application=asked)
+    scan.keep(*validate_attachment(pdf()))
+    assert voter.get(scan.get_absolute_url()).getvalue() == PDF
+    make_overdue()
+    closing.close_overdue(asked, coordinator)
+    assert voter.get(scan.get_absolute_url()).status_code == 404
+
+
+@pytest.mark.parametrize("asks_fee", ["on", ""])
+@pytest.mark.parametrize("verb", ["withdraw", "withdraw_for_applicant", "close", "close_overdue", "reject"])
+def test_every_ending_leaves_one_task_if_money_was_asked_for(approved, desk, coordinator, founders, verb, asks_fee):
+    set_terms()
+    take(desk, approved, "send_terms", asks_fee=asks_fee)
+    make_overdue()
+    if verb in ("close", "reject"):
+        take_back_record(approved, coordinator)
+    if verb == "reject":
+        meetings.decide(approved, coordinator, "rejected")
+    assert not Task.objects.exists()
+    by = approved.applicant if verb == "withdraw" else coordinator
+    VERBS[verb](approved, *arguments(verb, by, founders))
+    assert [(task.record, task.assignee) for task in Task.objects.all()] == [(approved, coordinator)] * bool(asks_fee)
 
 
 def test_a_fee_that_is_no_longer_asked_for_is_not_forgotten(asked, desk):

@@ -14,14 +14,16 @@ from django.db import IntegrityError, transaction
 from django.utils import timezone
 
 from applications.exceptions import AlreadyKnown, Incomplete, NotEntitled, Refused, VotingClosed, WrongStatus
-from applications.models import Application, DecisionRule, Status
+from applications.models import Application, DecisionRule, Meeting, Status
 from applications.models.application import end_of_day
 from applications.workflow import admission, balloting, closing, joining, voting
+from applications.workflow.terms import send_terms
 from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from tests.support import factories
 from tests.support.applications import meetings
+from tests.support.applications.terms import set_terms
 from tests.support.applications.verbs import LEADS_TO, arguments, record, steps
 from tests.support.savepoints import taken_back
 
@@ -54,10 +56,41 @@ def prepare(verb, application, by, coordinator, founders):
     # These can only be closed if the company is already a member.
     if verb == "close" and status in ("approved", "lapsed"):
         factories.member(company_code=application.company_code)
-    if verb == "remind_applicant" and status == "information_requested":
-        Application.objects.filter(pk=application.pk).update(
-            answer_by=timezone.localdate(), reminded_at=timezone.now() - timedelta(days=9)
-        )
+    row = Application.objects.filter(pk=application.pk)
+    today = timezone.localdate()
+    if verb in ("enter", "correct"):
+        row.update(received_on=today)
+    if verb == "take_back_record":
+        row.update(meeting=Meeting.objects.create(day=today))
+    if verb in ("send_terms", "attach_papers"):
+        set_terms()
+    if verb in ("meet_terms", "remind_applicant", "close_overdue") and status == "approved":
+        set_terms()
+        send_terms(application, *arguments("send_terms", coordinator, founders))
+        row.update(answer_by=today - timedelta(days=1))
+    if verb == "remind_applicant" and status in ("information_requested", "approved"):
+        row.update(answer_by=today, reminded_at=timezone.now() - timedelta(days=9))
+    application.refresh_from_db()
+
+
+def test_the_table_has_a_success_of_every_verb():
+    assert {verb for verb, _status in LEADS_TO} == set(VERBS)
+
+
+@pytest.mark.parametrize(
+    ("verb", "status"),
+    [
+        ("enter", "draft"),
+        ("correct", "submitted"),
+        ("take_back_record", "approved"),
+        ("send_terms", "approved"),
+        ("meet_terms", "approved"),
+        ("attach_papers", "admitted"),
+        ("close_overdue", "approved"),
+    ],
+)
+def test_a_verb_of_letters_meetings_or_terms_is_refused_without_them(verb, status, standing):
+    assert isinstance(VERBS[verb].refusal(standing[status]), WrongStatus)
 
 
 @pytest.mark.parametrize("status", Status.values)

@@ -372,7 +372,7 @@ def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, m
     travel(date(2024, 12, 1))
     desk.force_login(fees.staff_member())
     end(desk, member, APRIL, "")
-    assert ["527" in text for text in waiting()] == [True, True]
+    assert ["450" in text for text in waiting()] == [True]
     readmit(desk, member, day)
     assert ledger.balance(member) == owed
     assert waiting() == []
@@ -483,7 +483,7 @@ def test_readmitting_again_after_undoing_gives_the_books_of_readmitting_once(des
     readmit(desk, member, date(2024, 10, 15))
     end(desk, member, date(2024, 10, 15), "months")
     readmit(desk, member, date(2024, 11, 15))
-    assert ledger.balance(member) == 77 + 100
+    assert ledger.balance(member) == 100
 
 
 def test_undoing_an_ending_restores_a_debt_beside_a_paid_one_of_the_same_year(desk, member):

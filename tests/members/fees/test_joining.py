@@ -85,11 +85,12 @@ def readmit(client, member, day) -> None:
     assert client.post(url, {"day": day}).status_code == 302
 
 
-def test_readmission_proposes_the_first_fees(client, former):
+def test_readmission_proposes_the_yearly_fee_but_no_entry_fee(client, former):
     today = timezone.localdate()
-    assert "77\N{NO-BREAK SPACE}€" in client.get(reverse("admin:members_member_step", args=[former.pk, "readmit"])).text
+    page = client.get(reverse("admin:members_member_step", args=[former.pk, "readmit"]))
+    assert page.text.count("bus priskaičiuota") == 1
     readmit(client, former, today)
-    assert charged(former) == first_fees(today)
+    assert charged(former) == first_fees(today)[1:]
 
 
 def test_readmission_charges_nothing_twice(client, former):

@@ -1,14 +1,22 @@
 """The expected transitions of an application, and calls of its verbs with example arguments."""
 
+from datetime import timedelta
+
 from django.utils import timezone
 
 from applications.desk.steps import next_steps
 from applications.models import Meeting
 from applications.workflow import voting
+from applications.workflow.terms import Request
+from cluster_portal.base.uploads.attachments import validate_attachment
+from tests.support.applications.terms import pdf
 
 # This is the design's state diagram: the resulting status for each allowed pair of verb and status.
 LEADS_TO = {
     ("submit", "draft"): "submitted",
+    ("enter", "draft"): "submitted",
+    ("correct", "submitted"): "submitted",
+    ("correct", "information_requested"): "information_requested",
     ("request_information", "submitted"): "information_requested",
     ("request_information", "information_requested"): "information_requested",
     ("remind_applicant", "information_requested"): "information_requested",
@@ -30,6 +38,14 @@ LEADS_TO = {
     ("reopen_voting", "approved"): "voting",
     ("record_decision", "submitted"): "approved",
     ("record_decision", "lapsed"): "approved",
+    ("take_back_record", "approved"): "lapsed",  # The meeting followed a vote.
+    ("take_back_record", "rejected"): "lapsed",
+    ("send_terms", "approved"): "approved",
+    ("remind_applicant", "approved"): "approved",
+    ("meet_terms", "approved"): "approved",
+    ("attach_papers", "approved"): "approved",
+    ("attach_papers", "admitted"): "admitted",
+    ("close_overdue", "approved"): "closed",
     ("admit", "approved"): "admitted",
     ("reject", "lapsed"): "rejected",
     ("reject", "rejected"): "rejected",
@@ -65,6 +81,9 @@ def arguments(verb, by, founders):
         "extend_voting": (by, 7, "Ne visi spėjo."),
         "reopen_voting": (by, 7, "Paaiškėjo naujų aplinkybių."),
         "reject": (by, "Steigėjai nepritarė."),
+        "send_terms": (by, Request(timezone.localdate() + timedelta(days=9), asks_fee=True, asks_papers=True)),
+        "meet_terms": (by, [validate_attachment(pdf())]),
+        "attach_papers": (by, [validate_attachment(pdf())]),
         "close": (by, "member"),
         "withdraw_for_applicant": (by, timezone.localdate(), "El. laiškas"),
     }.get(verb, (by,))
