@@ -20,6 +20,7 @@ QUICK = {
         "applications/form/test_views.py",
         "applications/workflow/test_early_end.py",
         "applications/workflow/test_open_ballot.py",
+        "applications/workflow/test_random_terms.py",
         "applications/workflow/test_transitions.py",
         "applications/test_counting.py",
         "applications/test_rules.py",
