@@ -254,7 +254,7 @@ WHAT_NEXT = (
     Placeholder(
         "fee",
         _("a sentence about the payment notice that will follow; may be empty"),
-        _("We will send the payment notice for your fee separately."),
+        _("We will send the payment notice for your membership fee separately."),
         welcome.fee_sentence,
     ),
     Placeholder(

@@ -164,4 +164,6 @@ def describe_stages(application: Application) -> list[str]:
     sentences = list(filter(None, [fee.get(application.fee_stage), papers.get(application.papers_stage)]))
     if application.terms_fee and application.is_open and _is_exempt(application):
         sentences.append(_("It was asked for the entry fee, but as a former member it will not be charged one."))
+        if Progress(application).awaits_fee:
+            sentences.append(_("It is reminded to pay until you admit it or ask again."))
     return sentences

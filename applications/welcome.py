@@ -33,7 +33,7 @@ def fee_sentence(context: Context) -> str:
     """Return the sentence that announces the payment notice, or an empty string. The amount may still change."""
     if not context.get("has_fee"):
         return ""
-    return _("We will send the payment notice for your fee separately.")
+    return _("We will send the payment notice for your membership fee separately.")
 
 
 def contact_sentence(context: Context) -> str:

@@ -116,11 +116,15 @@ def cautions_before_admission(application: Application, member: Member) -> list[
     sentences = describe_answers(application)
     if Progress(application).phase == Phase.TO_TELL:
         sentences.append(_("The applicant has not been told what remains."))
-    for similar in find_similar_records(application):
-        if similar.record.status == Member.Status.FORMER and similar.record != member:
-            message = _("A former member is similar: %(name)s. If it is the same organisation, merge the two later.")
-            sentences.append(message % {"name": similar.record})
-    return sentences
+    message = _("A former member is similar: %(name)s. If it is the same organisation, merge the two later.")
+    return sentences + [
+        message % {"name": former} for former in similar_former_members(application) if former != member
+    ]
+
+
+def similar_former_members(application: Application) -> list[Member | Application]:
+    records = [similar.record for similar in find_similar_records(application)]
+    return [record for record in records if record.status == Member.Status.FORMER]
 
 
 def describe_recorded_payments(application: Application) -> str:

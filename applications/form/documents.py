@@ -16,6 +16,11 @@ from cluster_portal.base.uploads.documents import ACCEPT_WITH_OFFICE, CheckResul
 from cluster_portal.base.uploads.kept import without_stored
 
 
+def describe_too_much_at_once() -> str:
+    message = _("At most %(max)d MB can be sent at a time. Send some of the files now, and then the rest.")
+    return message % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+
+
 def check_answer_files(uploads: Sequence[UploadedFile]) -> list[CheckResult]:
     if len(uploads) > settings.ATTACHMENTS_MAX:
         return [_too_many_files_error()]
@@ -61,7 +66,7 @@ class DocumentField(forms.FileField):
             "Up to %(count)d files of at most %(size)s each: PDF, photographs, Word, Excel, OpenDocument or signed"
             " documents (ASiC-E, ADOC)."
         ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
-        too_much = _("These files are too large together. Send some now, and then the rest.")
+        too_much = describe_too_much_at_once()
         widget = _DocumentInput({"accept": ACCEPT_WITH_OFFICE, "data-too-much": too_much})
         widget.stored = answer.files
         super().__init__(label=answer.question.label, help_text=hint, widget=widget, initial=answer.files)

@@ -3,9 +3,11 @@
 from typing import Any
 
 from django import forms
+from django.utils.functional import lazy
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from applications.form.documents import describe_too_much_at_once
 from applications.models import Application
 from applications.terms import Progress
 from cluster_portal.base.forms.prompts import Prompts
@@ -18,7 +20,7 @@ def signed_papers_field() -> SignedDocumentsField:
         help_text=_("A scan (PDF), photographs or a signed document (ASiC-E, ADOC), up to 10 MB each."),
         required=False,
     )
-    field.widget.attrs["data-too-much"] = _("These files are too large together. Send some now, and then the rest.")
+    field.widget.attrs["data-too-much"] = lazy(describe_too_much_at_once, str)()
     return field
 
 

@@ -98,6 +98,9 @@ def admit(
     elif paid is None and is_money_expected:
         task = gettext_lazy("Before you send a payment notice, check whether %(name)s has paid the entry fee.")
         add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
+    if first_fees.is_class_guessed:
+        task = gettext_lazy("Before you send a payment notice, choose the class of %(name)s and check its fee.")
+        add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
     set_status(
         application,

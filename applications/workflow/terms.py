@@ -131,7 +131,7 @@ def _save_progress(application: Application, signed: Sequence[CheckedFile], *, h
     """Save what is new, and return whether anything was. A form that is sent twice brings nothing new."""
     progress = Progress(application)
     stored = list(application.signed_papers)
-    if not progress.awaits_papers:
+    if progress.has_papers:
         signed = without_stored(signed, stored)
     is_newly_paid = has_paid and progress.awaits_fee
     if not signed and not is_newly_paid:
@@ -140,8 +140,6 @@ def _save_progress(application: Application, signed: Sequence[CheckedFile], *, h
         raise Refused(_("There are too many files. Put all the pages into one PDF, or send them by email."))
     for file in signed:
         Attachment(application=application, role=Attachment.Role.SIGNED).keep(*file)
-    # Papers that the request left out get no stage, or they would be awaited once they are removed.
-    if signed and (progress.awaits_papers or not progress.was_told):
         application.papers_stage = Stage.DONE
     if is_newly_paid:
         application.fee_stage = Stage.DONE

@@ -89,6 +89,10 @@ class FirstFees:
         """The fee for which money that has come before the admission is recorded."""
         return next((fee for fee in [*self.fees, *self.existing] if fee.amount), None)
 
+    @property
+    def is_class_guessed(self) -> bool:
+        return any(proposal.is_guess for proposal in self.suggested_fees)
+
     def is_anything_owed(self, paid: Decimal) -> bool:
         """Return whether the fees exceed `paid` and any overpayment of a returning member. Ask before `charge`."""
         if self.member.pk:
@@ -105,7 +109,7 @@ class FirstFees:
             fee = proposal.as_fee(proposal.amount)
             explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
             sentences.append(charged % {"fee": fee.title, "amount": explained})
-        if any(proposal.is_guess for proposal in self.suggested_fees):
+        if self.is_class_guessed:
             sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
         elif sentences:
             sentences.append(_("No payment notice is sent yet, and you can change the amounts under “Fees”."))

@@ -14,6 +14,7 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
+from applications.desk.applicant_checks import similar_former_members
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.desk.terms import PapersForm
 from applications.form.terms import signed_papers_field
@@ -88,7 +89,9 @@ class SendTerms(ApplicationStep, PapersForm):
         if asked and "asks_fee" in self.fields and sees_fees(user):
             self.fields["amount"] = AmountField(
                 label=gettext("Entry fee, €"),
-                help_text=gettext("This is the whole fee, including any part that is paid. Admission charges it."),
+                help_text=gettext(
+                    "This is the whole fee, including any part that is paid. It is charged at the admission."
+                ),
                 initial=asked,
                 least=CENT,
                 required=False,
@@ -147,10 +150,16 @@ class SendTerms(ApplicationStep, PapersForm):
         mail = self.request().apply_to(unsaved)
         outbox = MailPreview()
         emails.email_applicant(unsaved, mail, put=outbox)
-        sentences = [
+        sentences: list[StrOrPromise] = [
             _("The applicant is asked to do what you tick, and is reminded before the last day."),
             _("The application returns to your to-do list when that is done or overdue. You can admit at any time."),
         ]
+        if "asks_fee" in self.fields:
+            message = gettext(
+                "A former member is similar: %(name)s. If it is the same organisation, first enter its company code or"
+                " VAT code on its page, so that it pays no entry fee."
+            )
+            sentences += [message % {"name": former} for former in similar_former_members(self.record)]
         return Preview(sentences, letters=outbox.letters)
 
     def take(self, by: User) -> "StrOrPromise":
@@ -172,6 +181,10 @@ class AttachPapers(ApplicationStep):
             removed = RemovedFilesField(label=_("Remove files"))
             removed.choices = list(papers)
             self.fields["removed"] = removed
+
+    @classmethod
+    def title_for(cls, application: Application) -> "StrOrPromise":
+        return _("Attach or remove signed papers") if application.signed_papers.exists() else cls.title
 
     @classmethod
     def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:

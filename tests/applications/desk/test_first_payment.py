@@ -137,7 +137,9 @@ def test_fees_stay_on_while_an_applicant_is_asked_to_pay(application, credit):
 def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(application, desk, credit):
     def listed(client):
         rows = html.fromstring(review.upload(client, credit).text).xpath("//*[@aria-labelledby='applicants']//li")
-        return [(row.text_content().split()[0], row.findtext("b").split(), row.xpath(".//a/@href")) for row in rows]
+        return [
+            (row.text_content().split()[0], row.text_content().split()[-2:], row.xpath(".//a/@href")) for row in rows
+        ]
 
     FeeSettings.objects.update(entry_fee=400)
     assert listed(desk) == [("Alfa", ["300", "€"], [url(application)])]
@@ -156,6 +158,12 @@ def test_the_class_is_chosen_for_the_first_fee_and_later_years(application, desk
     take(desk, application, "admit", fee_class=large.pk)
     assert books(application)[1] == ("yearly", 2026, 2400, 0)
     assert suggest_yearly_fees([application.member], 2027)[0].amount == 2400
+
+
+def test_a_class_that_nobody_chose_leaves_a_task(application, desk):
+    FeeClass.objects.create(name_lt="Dideli", amount=2400)
+    take(desk, application, "admit", paid="0")
+    assert "mokesčio grupę" in Task.objects.get().text
 
 
 def test_a_returning_member_keeps_its_class_unless_another_is_chosen(application, desk, former):

@@ -241,6 +241,7 @@ def test_the_admission_page_names_a_similar_former_member_and_a_question(asked, 
     page = desk.get(url(asked, "admit")).text
     assert "buvęs narys: UAB Alfa" in page
     assert "Jums parašė" in page
+    assert "buvęs narys: UAB Alfa" in desk.get(url(asked, "send_terms")).text
     make_overdue()
     assert "Jums parašė" in desk.get(url(asked, "close_overdue")).text
 
@@ -267,15 +268,11 @@ def test_without_its_only_scan_the_applicant_is_awaited_again(asked, desk, coord
     assert (asked.papers_stage, asked.answer_by, listed_as(coordinator)) == ("awaited", last_day, "answers")
 
 
-@pytest.mark.parametrize(("is_told", "listed"), [(False, "to-tell"), (True, "approved")])
-def test_removing_papers_that_nobody_asked_for_awaits_none(approved, desk, coordinator, is_told, listed):
-    set_terms()
-    if is_told:
-        take(desk, approved, "send_terms", asks_papers="")
-        answer(approved, has_paid="on")
+def test_without_its_only_scan_an_applicant_that_was_not_told_is_to_be_told(approved, desk, coordinator):
+    set_terms(fee=False)
     take(desk, approved, "attach_papers", signed=pdf())
     take(desk, approved, "attach_papers", removed=approved.signed_papers.get().pk)
-    assert (approved.papers_stage, listed_as(coordinator)) == ("", listed)
+    assert (approved.papers_stage, listed_as(coordinator)) == ("", "to-tell")
 
 
 def test_two_pages_of_one_name_and_size_are_both_kept(asked):
@@ -298,11 +295,11 @@ def test_papers_are_missed_and_attached_after_the_admission(approved, desk, is_t
         take(desk, approved, "send_terms")
     take(desk, approved, "admit")
     AdmissionTerms.objects.update(asks_papers=False)
-    assert are_missed() == [True, True]
+    assert are_missed() == [True, is_told]
     take(desk, approved, "attach_papers", signed=pdf())
     assert (approved.status, are_missed()) == ("admitted", [False, False])
     take(desk, approved, "attach_papers", removed=approved.signed_papers.get().pk)
-    assert are_missed() == [True, True]
+    assert are_missed() == [True, is_told]
 
 
 def test_papers_are_checked_before_the_lock(asked, desk, applicant, monkeypatch):

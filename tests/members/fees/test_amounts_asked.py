@@ -375,7 +375,8 @@ def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, m
     assert ["450" in text for text in waiting()] == [True]
     readmit(desk, member, day)
     assert ledger.balance(member) == owed
-    assert waiting() == []
+    # The member sees a partly covered fee only with its notice. Until then its balance, and so the email, stay.
+    assert len(waiting()) == bool(owed)
 
 
 @pytest.mark.parametrize("again", [None, APRIL, JULY, date(2024, 8, 1)])
