@@ -138,7 +138,8 @@ def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(appl
     def listed(client):
         rows = html.fromstring(review.upload(client, credit).text).xpath("//*[@aria-labelledby='applicants']//li")
         return [
-            (row.text_content().split()[0], row.text_content().split()[-2:], row.xpath(".//a/@href")) for row in rows
+            (row.text_content().split()[0], row.find("div").text_content().split()[-2:], row.xpath(".//a/@href"))
+            for row in rows
         ]
 
     FeeSettings.objects.update(entry_fee=400)
