@@ -132,12 +132,12 @@ def email_vote_links(
     queue_application_email(application, mail, called, {"ballot": ballot, **about}, roles=VOTERS, confidential=True)
 
 
-def notify_of_rule_change(rule: DecisionRule, by: User) -> None:
+def notify_of_rule_change(rule: DecisionRule, by: User, *, changes_body: bool) -> None:
     queue_mails(
         key=f"rule:{rule.pk}",
         recipients=voter_recipients(Member.objects.founders()),
         template="applications/emails/rule_changed",
-        context={"rule": rule, "by": by},
+        context={"rule": rule, "by": by, "changes_body": changes_body},
         topic="rule",
     )
 

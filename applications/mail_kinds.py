@@ -11,7 +11,7 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
-from applications.models import Application, ClosingReason, Meeting, Section, Status, Vote
+from applications.models import Application, ClosingReason, DecisionRule, Meeting, Section, Status, Vote
 from applications.models.answers import Readers
 from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
@@ -127,6 +127,16 @@ def _describe_procedure(context: Context) -> str:
     if rule.has_meetings:
         return rule.who_decides
     return f"{rule.who_decides} {describe_voting_period(rule.voting_days)}"
+
+
+def describe_new_rule(rule: DecisionRule, changes_body: bool) -> list[str]:
+    """Return what the voters are told about a rule, which may come with another admitting body."""
+    names = Member.objects.founders().values_list("name", flat=True)
+    sentences = rule.describe_procedure(len(names))
+    if changes_body:
+        renaming = gettext("These organisations keep their votes, and are now called founders: %(names)s.")
+        sentences.insert(0, renaming % {"names": ", ".join(names)})
+    return sentences
 
 
 def _cite_meeting(context: Context) -> str:
@@ -307,7 +317,7 @@ RULE = Placeholder(
     "rule",
     _("the rule in words"),
     lazy(describe_voting_period, str)(14),
-    lambda context: "\n".join(context["rule"].describe_procedure(Member.objects.founders().count())),
+    lambda context: "\n".join(describe_new_rule(context["rule"], context.get("changes_body", False))),
     required=True,
 )
 CHANGED_BY = text_placeholder("person", _("who did it"), _("The coordinator"), "by")

@@ -80,7 +80,7 @@ def main() -> None:
         "--new", action="store_true", help="start empty: the coordinator enters the cluster in a browser"
     )
     start.add_argument("--cluster", type=Path, metavar="FILE.toml", help="another cluster's data (docs/identity.md)")
-    parser.add_argument("--admitting-body", choices=BODIES, help="who admits members (the default is founders)")
+    parser.add_argument("--admitting-body", choices=BODIES, help="who admits members until the coordinator chooses")
     parser.add_argument("--self-signed", action="store_true", help="do not ask Let's Encrypt for a certificate")
     parser.add_argument("--no-systemd", action="store_true", help="say how to start the processes instead")
     options = parser.parse_args()

@@ -18,6 +18,7 @@ from django.utils.translation import gettext, ngettext, npgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.counting import Majority, fewest_votes_in_favour, votes_needed
+from cluster_portal.base.admitting_body import BOARD, COUNCIL, FOUNDERS
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 
@@ -33,6 +34,12 @@ QUORUMS = {
     ">1/2": _("more than half of the founders"),
     "2/3": _("two thirds of the founders"),
     "1": _("all founders"),
+}
+# The names that are proposed for the body that meets, by admitting body.
+MEETING_NAMES = {
+    FOUNDERS: {"body_lt": "Steigėjų susirinkimas", "body_en": "Founders’ meeting"},
+    BOARD: {"body_lt": "Valdyba", "body_en": "Board"},
+    COUNCIL: {"body_lt": "Taryba", "body_en": "Council"},
 }
 
 
@@ -145,6 +152,11 @@ class DecisionRule(models.Model):
     @property
     def has_email_votes(self) -> bool:
         return self.way != self.Way.MEETINGS
+
+    def is_meeting_of(self, admitting_body: str) -> bool:
+        """Return whether the body that meets has the names that are proposed for this admitting body."""
+        names = MEETING_NAMES[admitting_body]
+        return all(getattr(self, field).casefold() == name.casefold() for field, name in names.items())
 
     @property
     def who_decides(self) -> str:

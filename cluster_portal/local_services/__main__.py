@@ -53,10 +53,7 @@ def main(arguments: list[str]) -> None:
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     checking = commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
-    variables = (
-        "The variables PORT and DATA_DIR choose another port than 8000 and another folder for its data."
-        " ADMITTING_BODY=board or ADMITTING_BODY=council says who admits members, and is remembered."
-    )
+    variables = "The variables PORT and DATA_DIR choose another port than 8000 and another folder for its data."
     running = commands.add_parser("run", help="start the whole portal; Ctrl-C stops it", epilog=variables)
     for command in (checking, running):
         start = command.add_mutually_exclusive_group()

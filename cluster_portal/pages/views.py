@@ -5,6 +5,7 @@ from urllib.parse import quote
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
@@ -21,8 +22,9 @@ from members.models import Area, Member
 @login_not_required
 @public_page()
 def about(request: HttpRequest) -> HttpResponse:
-    founders = list(Member.objects.founders())
-    coordinator = next((founder for founder in founders if founder.is_coordinator), None)
+    members = Member.objects.public().filter(Q(is_founder=True) | Q(is_coordinator=True))
+    founders = [member for member in members if member.is_founder]
+    coordinator = next((member for member in members if member.is_coordinator), None)
     return render(
         request,
         "pages/about.html",

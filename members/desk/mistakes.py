@@ -49,6 +49,8 @@ class EnteredByMistake(TouchesFees):
         """Return why the member cannot be removed as a mistake, or an empty string if it can."""
         if member.is_founder:
             return _("A founder cannot be removed as a mistake. If it has left, end its membership instead.")
+        if member.is_coordinator:
+            return _("The member coordinates the cluster: appoint another coordinator first.")
         for obstacle in OBSTACLES:
             reason = obstacle(member)
             if reason:

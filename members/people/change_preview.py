@@ -82,7 +82,8 @@ def _describe_right_to_vote(change: PeopleChange, person: EnteredPerson, gained:
     voting_role = Role.VOTER if change.member.is_founder else Role.OWNER
     if voting_role not in gained:
         return
-    if person.account == change.by and not change.member.is_coordinator:
+    votes_for_employer = voting_role == Role.VOTER and change.member.is_coordinator
+    if person.account == change.by and not votes_for_employer:
         yield _("You are giving yourself this role, so in written votes you can only record the member’s paper vote.")
     elif voting_role == Role.OWNER:
         for describe in NEW_OWNER_EFFECTS:

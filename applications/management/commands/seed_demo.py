@@ -32,6 +32,7 @@ from cluster_portal.country.lt.codes import company_code_is_valid
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.cluster_file import OWN_FILE, File, loaded_record_pk, read_file
+from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
@@ -84,6 +85,8 @@ class Command(BaseCommand):
                 background.submit(render_all_drawings)
             # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
             call_command("load_cluster", file, stdout=self.stderr, stderr=self.stderr)
+        # The examples name the admitting body, which the file may just have chosen.
+        identity()
         with transaction.atomic():
             if not User.objects.filter(is_demo=True).exists():
                 _create_demo_data(read_file(file))

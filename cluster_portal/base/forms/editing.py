@@ -210,7 +210,8 @@ class EditForm(OptimisticLockModelForm):
                 },
             )
         for name in changed_by_others:
-            stored = getattr(self.instance, name)
+            # A subclass may also watch a value that is kept in another record.
+            stored = getattr(self.instance, name, self.stored[name])
             if isinstance(stored, Manager):
                 stored = stored.all()
             self.cleaned_data[name] = stored

@@ -48,6 +48,7 @@ class Manifest:
     migrations: list[str]
     rows: dict[str, int]
     parts: dict[str, list[Any]]
+    # This is empty if the database itself names the body.
     admitting_body: str = FOUNDERS
 
     @property

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 
+from django.conf import settings
 from django.core.management import CommandError
 from django.db import connection
 from django.db.migrations.loader import MigrationLoader
@@ -42,6 +43,14 @@ def cluster_name() -> str:
     if Identity._meta.db_table not in connection.introspection.table_names():
         return ""
     return Identity.objects.values_list("name_lt", flat=True).first() or ""
+
+
+def admitting_body_from_setting() -> str:
+    """Return the ADMITTING_BODY on which the data relies, or "" if the cluster has chosen its body itself."""
+    # A backup is also made before an upgrade, when the column may not exist yet.
+    if "identity.0006_admitting_body" in applied_migrations() and Identity.objects.exclude(admitting_body="").exists():
+        return ""
+    return settings.ADMITTING_BODY
 
 
 def postgres_major() -> int:

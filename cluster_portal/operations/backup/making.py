@@ -163,7 +163,7 @@ def add_database(archive: ArchiveWriter, snapshot: str, made_at: datetime, tempo
         postgres=database.postgres_major(),
         migrations=database.applied_migrations(),
         rows=database.row_counts(),
-        admitting_body=settings.ADMITTING_BODY,
+        admitting_body=database.admitting_body_from_setting(),
     )
 
 

@@ -122,7 +122,7 @@ def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
             f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore"
             " it on a newer one."
         )
-    if manifest.admitting_body != settings.ADMITTING_BODY:
+    if manifest.admitting_body and manifest.admitting_body != settings.ADMITTING_BODY:
         raise CommandError(
             f"The backup’s admitting body is “{manifest.admitting_body}”, and this portal’s is"
             f" “{settings.ADMITTING_BODY}”: set ADMITTING_BODY={manifest.admitting_body} in its configuration, restart"

@@ -1,4 +1,4 @@
-"""The steps that change who the founders are, and which of them, if any, is the coordinator."""
+"""The steps that change who the founders are, and which member, if any, is the coordinator."""
 
 from collections.abc import Callable
 from datetime import date
@@ -7,6 +7,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import OWN_OFFICE_FIELDS
 from members.desk.steps.base import MemberStep
@@ -69,7 +70,7 @@ class RevokeFounderStatus(FounderStatusStep):
     def obstacle(cls, member: Member) -> str:
         if not member.is_founder:
             return _("Nothing was changed: the member is not a founder.")
-        if member.is_coordinator:
+        if member.is_coordinator and identity().body == FOUNDERS:
             return _("The coordinator must be a founder: appoint another coordinator first.")
         return ""
 
@@ -118,7 +119,7 @@ def _roles_except_contact_person(member: Member) -> QuerySet[Representative]:
 
 
 class AppointCoordinator(MemberStep):
-    """The step that makes an active founder the coordinator in place of the current one."""
+    """The step that replaces the coordinator. With a board or a council, the new one needs no seat."""
 
     kind = Kind.COORDINATE
     title = gettext_lazy("Appoint it as coordinator")
@@ -128,20 +129,19 @@ class AppointCoordinator(MemberStep):
     def obstacle(cls, member: Member) -> str:
         if member.is_coordinator:
             return _("Nothing was changed: the member coordinates the cluster already.")
-        if not member.is_active_founder:
+        if identity().body == FOUNDERS and not member.is_active_founder:
             return _("Only an active founder can coordinate the cluster.")
+        if member.status != Status.ACTIVE:
+            return _("Only an active member can coordinate the cluster.")
         return ""
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
         sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
         for current in Member.objects.filter(is_coordinator=True):
-            sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
+            sentences.append(_describe_standing_down(current))
         sentences += [
-            _(
-                "No vote changes, neither those under way nor later ones: the coordinator has one vote, as every"
-                " founder has."
-            ),
+            _("No vote changes, neither those under way nor later ones: coordinating gives nobody a vote."),
             _("Who may work at this desk stays as it is: that right is each person’s own."),
         ]
         if has_coordinating_member():
@@ -184,7 +184,7 @@ class EndCoordination(MemberStep):
     @classmethod
     def effects(cls, member: Member) -> list[str]:
         return [
-            _("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": member},
+            _describe_standing_down(member),
             _("The cluster itself answers for personal data. The pages show its code, registered office and email."),
             _("Who may work at this desk stays as it is: that right is each person’s own."),
             _("The change is kept in the member’s history with your name, and can be undone."),
@@ -194,6 +194,12 @@ class EndCoordination(MemberStep):
     def make(cls, member: Member, day: date) -> None:
         member.is_coordinator = False
         member.save()
+
+
+def _describe_standing_down(member: Member) -> str:
+    if member.is_founder:
+        return _("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": member}
+    return _("%(name)s no longer coordinates; it stays a member.") % {"name": member}
 
 
 def has_coordinating_member() -> bool:

@@ -376,7 +376,9 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     assert "Turi balsuoti bent 4 iš 5 steigėjų." in in_force()
     assert "Tai numatytoji tvarka" not in in_force()
     row = "Kvorumas: du trečdaliai steigėjų; už balsuoja visi balso teisę turintys steigėjai"
-    assert row in markup(desk.get(address))
+    assert row not in markup(desk.get(address))
+    DecisionRule.objects.create()
+    assert row in markup(desk.get(address)).partition('<details class="fold">')[2]
 
 
 @pytest.mark.slow

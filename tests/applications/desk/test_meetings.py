@@ -54,7 +54,8 @@ def statuses():
 def test_the_rule_needs_the_body_tells_the_voters_and_survives_an_older_form(desk, founders):
     address = reverse("admin:applications_decisionrule_add")
     typed = filled_in(desk.get(address)) | {"way": "meetings"}
-    assert set(desk.post(address, typed).context["form"].errors) == {"body_lt", "body_en"}
+    unnamed = typed | {"body_lt": "", "body_en": ""}
+    assert set(desk.post(address, unnamed).context["form"].errors) == {"body_lt", "body_en"}
     desk.post(address, filled_in(desk.post(address, typed | {"body_lt": "Taryba", "body_en": "Council"})))
     email = OutgoingMail.objects.get(kind="rule_changed", to=founders[0].voter.email)
     assert "sprendžia Taryba." in email.content.text

@@ -31,6 +31,7 @@ def test_a_main_representative_is_said_to_vote_unless_the_member_is_a_founder(co
     ("role", "fields", "is_warned"),
     [
         ("owner", {}, True),
+        ("owner", {"is_coordinator": True}, True),
         ("editor", {}, False),
         ("voter", {"is_founder": True}, True),
         ("voter", {"is_founder": True, "is_coordinator": True}, False),

@@ -26,6 +26,7 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from cluster_portal.base.database import connect_as_table_owner, override_connection_settings
+from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.processes import Child, stop, wait_until
 from cluster_portal.operations.backup import archive, files, making
 from cluster_portal.operations.checks import history
@@ -326,3 +327,11 @@ def test_a_restore_does_not_change_the_admitting_body(portal, settings):
     of_board = portal.back_up()
     settings.ADMITTING_BODY = "founders"
     assert "set ADMITTING_BODY=board" in refusal(portal, of_board, "--replace")
+
+
+def test_a_body_that_the_cluster_chose_is_restored_under_any_setting(portal, settings):
+    Identity.objects.update(admitting_body="council")
+    of_council = portal.back_up()
+    settings.ADMITTING_BODY = "board"
+    # This refusal comes after the check of the body.
+    assert "--replace" in refusal(portal, of_council)
