@@ -19,10 +19,8 @@ from applications.models.rule import FIFTY_ONE_PERCENT, MAJORITIES, MEETING_NAME
 from cluster_portal.base.forms.editing import EditForm, copy_data_with_value, hash_field_values
 from cluster_portal.base.history import recent_revisions
 from cluster_portal.identity.current import identity, previewing
-from cluster_portal.identity.models import BODY_CHOICES, Identity
+from cluster_portal.identity.models import BODY_CHOICES, BODY_HINT, Identity
 from members.models import User
-
-VOTE_IS_OPEN = _("A vote is open. You can choose another body when it has ended.")
 
 
 def _is_vote_open() -> bool:
@@ -61,7 +59,11 @@ class DecisionRuleForm(EditForm):
     field_order = ("approves_by", "quorum")
 
     admitting_body = forms.ChoiceField(
-        label=_("Who admits members"), choices=BODY_CHOICES, widget=forms.RadioSelect, required=False
+        label=_("Who admits members"),
+        choices=BODY_CHOICES,
+        widget=forms.RadioSelect,
+        required=False,
+        help_text=BODY_HINT,
     )
     approves_by = forms.ChoiceField(label=_("An application is approved by"), widget=forms.RadioSelect)
     quorum = forms.ChoiceField(label=_("How many must vote (the quorum)"), widget=forms.RadioSelect)
@@ -72,8 +74,8 @@ class DecisionRuleForm(EditForm):
         field_classes = {"reminder_days": DaysField}
         widgets = {"way": forms.RadioSelect}
         help_texts = {
-            "body_lt": _("As your statutes call it, for example, “Taryba” or “Visuotinis narių susirinkimas”."),
-            "body_en": _("For example, “Council” or “General meeting”."),
+            "body_lt": _("As your statutes call it, for example, “Visuotinis narių susirinkimas”."),
+            "body_en": _("For example, “General meeting”."),
         }
 
     prompts = {
@@ -108,16 +110,16 @@ class DecisionRuleForm(EditForm):
         self.stored |= present
         self.initial.update(present, seen=json.dumps(hash_field_values(self.stored)))
         self._propose_meeting_names()
-        if not self.is_bound and _is_vote_open():
-            self.fields["admitting_body"].help_text = VOTE_IS_OPEN
 
     def _propose_meeting_names(self) -> None:
         """Name the body that meets after the admitting body, unless the coordinator has given it another name."""
-        chosen_names = MEETING_NAMES.get(self.data.get("admitting_body", ""))
-        for field, present_name in MEETING_NAMES[self.present_body].items():
-            self.initial[field] = self.initial[field] or present_name
-            if chosen_names and self.data.get(field) == present_name:
-                self.data = copy_data_with_value(self.data, field, chosen_names[field])
+        present_names = MEETING_NAMES[self.present_body]
+        if not self.instance.body:
+            self.initial.update(present_names)
+        if all(self.data.get(field) == name for field, name in present_names.items()):
+            chosen_names = MEETING_NAMES.get(self.data.get("admitting_body", ""), present_names)
+            for field, name in chosen_names.items():
+                self.data = copy_data_with_value(self.data, field, name)
 
     def voting_fields(self) -> list[forms.BoundField]:
         others = ("admitting_body", "way", "body_lt", "body_en")
@@ -131,7 +133,7 @@ class DecisionRuleForm(EditForm):
     def clean_admitting_body(self) -> str:
         body = self.cleaned_data["admitting_body"] or self.present_body
         if body != self.present_body and _is_vote_open():
-            raise ValidationError(VOTE_IS_OPEN)
+            raise ValidationError(_("A vote is open. You can choose another body when it has ended."))
         return body
 
     def clean_way(self) -> str:
@@ -164,16 +166,19 @@ class DecisionRuleForm(EditForm):
         cluster.admitting_body = self.cleaned_data["admitting_body"]
         with previewing(cluster):
             sentences = describe_new_rule(self.instance, self.changes_body)
-            if self.instance.has_meetings and not self.instance.is_meeting_of(cluster.body):
+            if self.instance.has_meetings and not self.instance.is_meeting_of_admitting_body:
+                # She may have replaced the proposed name in only one language.
+                names = gettext("Check that “%(body_lt)s” and “%(body_en)s” name the same body.")
                 readers = gettext(
-                    "In the portal, only the desk and the founders’ voters will read the applications. Send them to the"
-                    " others at the meeting (%(body)s) yourself, or change “Who admits members”."
+                    "In the portal, only the coordinator and the founders’ voters will read the applications. Send them"
+                    " to anybody else at the meeting yourself."
                 )
-                sentences.append(readers % {"body": self.instance.body})
+                sentences += [names % self.instance.as_data(), readers]
         if self.changes_body:
             sentences += [
                 gettext("Pages, emails and new minutes use the new name at once, even for earlier decisions."),
                 gettext("Issued minutes, recorded meetings, published posts and your own texts keep their words."),
+                gettext("If other organisations sit on the new body, first change that under “Members”."),
                 gettext("The voters are told by email."),
             ]
         return sentences

@@ -21,6 +21,7 @@ from applications.counting import Majority, fewest_votes_in_favour, votes_needed
 from cluster_portal.base.admitting_body import BOARD, COUNCIL, FOUNDERS
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
+from cluster_portal.identity.current import identity
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -153,10 +154,11 @@ class DecisionRule(models.Model):
     def has_email_votes(self) -> bool:
         return self.way != self.Way.MEETINGS
 
-    def is_meeting_of(self, admitting_body: str) -> bool:
-        """Return whether the body that meets has the names that are proposed for this admitting body."""
-        names = MEETING_NAMES[admitting_body]
-        return all(getattr(self, field).casefold() == name.casefold() for field, name in names.items())
+    @property
+    def is_meeting_of_admitting_body(self) -> bool:
+        """Return whether both names of the body that meets contain the proposed ones, as „Klasterio taryba“ does."""
+        names = MEETING_NAMES[identity().body]
+        return all(name.casefold() in getattr(self, field).casefold() for field, name in names.items())
 
     @property
     def who_decides(self) -> str:
@@ -164,14 +166,16 @@ class DecisionRule(models.Model):
         if not self.has_meetings:
             return gettext("The founders vote on each application by email.")
         sentence = gettext("The %(body)s decides on applications.")
-        if self.has_email_votes:
+        if self.has_email_votes and self.is_meeting_of_admitting_body:
+            sentence = gettext("The %(body)s decides on applications, at a meeting or by email.")
+        elif self.has_email_votes:
             sentence = gettext("Applications are decided at a meeting (%(body)s) or by the founders’ vote by email.")
         return sentence % {"body": self.body}
 
     @property
     def who_reads(self) -> str:
         """Say who reads the parts of an application that are not published."""
-        if not self.has_meetings:
+        if not self.has_meetings or self.is_meeting_of_admitting_body:
             return gettext("Seen by the coordinator and the founders only.")
         sentence = gettext("Seen only by the coordinator, the founders and those at the meeting (%(body)s).")
         return sentence % {"body": self.body}

@@ -95,6 +95,9 @@ class RevokeFounderStatus(FounderStatusStep):
         people = User.objects.filter(representations__in=_roles_except_contact_person(member))
         for person in people.exclude(pk__in=with_other_role):
             sentences += access.describe_person_removal(member, person)
+        if contact := _contact_person_who_only_votes(member):
+            message = _("%(person)s stays its contact person, and becomes an editor of its page to keep access.")
+            sentences.append(message % {"person": contact})
         sentences += [
             _("In written votes, its main representatives vote for it instead of its voters."),
             _("The pages, the directory and the open data no longer name it as a founder."),
@@ -109,8 +112,18 @@ class RevokeFounderStatus(FounderStatusStep):
     def make(cls, member: Member, day: date) -> None:
         member.is_founder = False
         member.save()
+        # Whoever loses their last role counts as having left the member, even as its contact person.
+        if contact := _contact_person_who_only_votes(member):
+            member.representatives.create(user=contact, role=Representative.Role.EDITOR)
         with access.cleaning_up_lost_roles(_roles_except_contact_person(member)):
             member.representatives.filter(role=Representative.Role.VOTER).delete()
+
+
+def _contact_person_who_only_votes(member: Member) -> User | None:
+    roles = member.representatives.filter(user__email__iexact=member.contact_email, user__is_active=True)
+    if [held.role for held in roles] == [Representative.Role.VOTER]:
+        return roles[0].user
+    return None
 
 
 def _roles_except_contact_person(member: Member) -> QuerySet[Representative]:

@@ -52,7 +52,6 @@ def test_an_open_vote_holds_the_body_but_not_the_rule(desk, applicant, coordinat
         questions.opened(coordinator)
     else:
         factories.voting(applicant, coordinator)
-    assert "A vote is open." in desk.get(FORM).text
     assert list(confirm(desk, page).context["form"].errors) == ["admitting_body"]
     confirm(desk, preview(desk, voting_days=20))
     rule = DecisionRule.current()
@@ -81,11 +80,14 @@ def test_the_name_of_the_body_that_meets_follows_the_choice_until_she_names_anot
     for typed, names, is_warned in (
         ({"admitting_body": "board", "way": "meetings"}, ("Valdyba", "Board"), False),
         ({"admitting_body": "council"}, ("Taryba", "Council"), False),
+        ({"body_lt": "Klasterio taryba"}, ("Klasterio taryba", "Council"), False),
+        ({"body_lt": "Susirinkimas"}, ("Susirinkimas", "Council"), True),
+        ({"admitting_body": "board"}, ("Susirinkimas", "Council"), True),
         (GENERAL_MEETING, ("Susirinkimas", "General meeting"), True),
-        ({"admitting_body": "board"}, ("Susirinkimas", "General meeting"), True),
     ):
         page = preview(desk, **typed)
         assert ("members’ voters will read the applications" in page.text) == is_warned
+        assert (f"“{names[0]}” and “{names[1]}”" in page.text) == is_warned
         confirm(desk, page)
         rule = DecisionRule.current()
         assert (rule.body_lt, rule.body_en) == names
@@ -126,6 +128,14 @@ def test_rows_count_the_questions_and_lead_to_the_voters(desk, founders):
     factories.member("Šeštasis", is_founder=True)
     page = markup(desk.get(RULES))
     voters = str(reverse_lazy("admin:members_member_voters"))
-    assert [words for words in ("2 questions", "Šeštasis", "Without a voter: 1", voters) if words not in page] == []
+    assert [words for words in ("2 questions", "Aedilis", "a voter: Šeštasis.", voters) if words not in page] == []
     desk.force_login(factories.person(is_staff=True, desk_areas=["settings"]))
     assert voters not in desk.get(RULES).text
+
+
+def test_a_council_that_meets_is_not_named_as_a_second_body(client):
+    Identity.objects.update(admitting_body="council")
+    DecisionRule.objects.create(way="both", body_lt="Taryba", body_en="Council")
+    page = markup(client.get("/en/how-to-join/"))
+    assert "The Council decides on applications, at a meeting or by email." in page
+    assert "(Council)" not in page

@@ -17,14 +17,13 @@ HEADER = 'msgid ""\nmsgstr "Language: lt\\nContent-Type: text/plain; charset=UTF
 
 
 @pytest.fixture
-def messages(tmp_path, monkeypatch, settings):
+def messages(tmp_path, monkeypatch):
     file = tmp_path / "lt/LC_MESSAGES/django.po"
     file.parent.mkdir(parents=True)
     file.write_text(f'{HEADER}msgid "founder"\nmsgstr "steigėjas"\n')
     file.with_name("board.po").write_text(HEADER)
     monkeypatch.setattr(catalogues, "LOCALE", tmp_path)
     monkeypatch.setattr(catalogues, "MESSAGES", file)
-    settings.LOCALE_PATHS = [tmp_path / "council", tmp_path]
     return file
 
 

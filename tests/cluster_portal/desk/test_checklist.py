@@ -7,6 +7,7 @@ from allauth.mfa.models import Authenticator
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.models import DecisionRule
 from cluster_portal import __version__
 from cluster_portal.desk import start_page
 from cluster_portal.desk.models import Snooze
@@ -44,7 +45,7 @@ def adopt_the_rule(desk, coordinator) -> None:
     for _press in range(2):
         assert desk.post(reverse("admin:applications_decisionrule_keep")).url == "/admin/"
     after = desk.get(reverse("admin:applications_decisionrule_changelist"))
-    assert (len(after.context["cl"].result_list), "keep/" in after.content.decode()) == (1, False)
+    assert (DecisionRule.objects.count(), "keep/" in after.content.decode()) == (1, False)
 
 
 @pytest.mark.slow

@@ -4,6 +4,7 @@ import pytest
 
 from cluster_portal.identity.cluster_file import FileRefused, load
 from cluster_portal.identity.models import Identity
+from members.desk.merging import describe_merge_obstacles
 from members.desk.mistakes import EnteredByMistake
 from members.desk.steps.founders import AppointCoordinator, RevokeFounderStatus
 from members.models import Member
@@ -50,6 +51,7 @@ def test_a_coordinator_without_a_seat_is_neither_published_nor_counted_as_having
     assert "Biuras" not in seats.partition("</section>")[0]
     assert "2 of" in seats
     assert "coordinates the cluster" in EnteredByMistake.obstacle(member)
+    assert "First appoint" in describe_merge_obstacles(Member.objects.founders().first(), member)[0]
 
 
 def test_a_file_names_a_coordinator_without_a_seat_only_with_a_board_or_a_council(bare):

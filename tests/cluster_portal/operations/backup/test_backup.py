@@ -329,7 +329,7 @@ def test_a_restore_does_not_change_the_admitting_body(portal, settings):
     assert "set ADMITTING_BODY=board" in refusal(portal, of_board, "--replace")
 
 
-def test_a_body_that_the_cluster_chose_is_restored_under_any_setting(portal, settings):
+def test_the_setting_does_not_hold_back_a_backup_whose_cluster_chose_its_body(portal, settings):
     Identity.objects.update(admitting_body="council")
     of_council = portal.back_up()
     settings.ADMITTING_BODY = "board"

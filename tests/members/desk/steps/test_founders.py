@@ -15,6 +15,7 @@ from applications.workflow import voting
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
 from members.models import Member
+from members.people.represented import members_represented_by
 from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
 from members.tasks import tell_of_voters
@@ -227,9 +228,11 @@ def test_the_steps_name_the_member_in_lithuanian(desk, founders):
 def test_the_end_of_a_seat_is_announced_and_leaves_the_member_its_contact_person(desk, founders):
     leaving = founders[0]
     Member.objects.filter(pk=leaving.pk).update(contact_name="Ona", contact_email=leaving.voter.email)
+    assert "redaktoriaus vaidmenį" in desk.get(step(leaving, "end-founding")).text
     desk.post(step(leaving, "end-founding"))
     tell_of_voters()
     leaving.refresh_from_db()
     assert (leaving.contact_name, leaving.contact_email) == ("Ona", leaving.voter.email)
-    assert not leaving.representatives.exists()
+    assert list(members_represented_by(leaving.voter.email)) == [leaving]
+    assert leaving.representatives.get().role == "editor"
     assert OutgoingMail.objects.filter(to=leaving.voter.email, content__text__contains="nebėra steigėjas").exists()
