@@ -30,7 +30,7 @@ def test_the_superuser_opens_the_portal_after_a_mistake(bare, tiny_default_vocab
         page.locator(f"[name={name}]").fill(value)
     page.get_by_role("button", name="Atverti portalą").click()
     expect(page.get_by_text("Portalas dar neveikia")).to_be_visible()
-    expect(page.get_by_text("Tokio steigėjo")).to_be_visible()
+    expect(page.get_by_text("Tokios organizacijos")).to_be_visible()
     for name, value in {**TYPED, "coordinator": "Uosis"}.items():
         expect(page.locator(f"[name={name}]")).to_have_value(value)
     assert not page.evaluate("document.documentElement.scrollWidth > innerWidth")
