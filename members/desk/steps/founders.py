@@ -13,6 +13,7 @@ from cluster_portal.identity.models import OWN_OFFICE_FIELDS
 from members.desk.steps.base import MemberStep
 from members.models import Member, MembershipStep, Representative, User
 from members.people import access
+from members.people.own_access import alerting_on_self_granted_access
 
 Kind = MembershipStep.Kind
 Status = Member.Status
@@ -107,6 +108,10 @@ class RevokeFounderStatus(FounderStatusStep):
             ),
         ]
         return sentences
+
+    def take(self, by: User) -> str:
+        with alerting_on_self_granted_access(by):
+            return str(super().take(by))
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:

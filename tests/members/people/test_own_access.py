@@ -47,7 +47,16 @@ def import_herself(member, by):
     press(desk, choose(desk, f"name,contact_email\nAlfa,{by.email}\n"))
 
 
+def end_the_seat_that_she_votes_for(member, by):
+    member.is_founder = True
+    member.contact_email = by.email
+    member.save()
+    member.representatives.create(user=by, role="voter")
+    browser_of(by).post(f"/admin/members/member/{member.pk}/step/end-founding/")
+
+
 WAYS = {
+    "end of a seat": end_the_seat_that_she_votes_for,
     "import": import_herself,
     "member's form": appoint,
     "second account": lambda member, by: appoint(member, by, "rasa+2"),
