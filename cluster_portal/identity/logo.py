@@ -86,7 +86,7 @@ PICTURE_SIDE = 256
 # This matches exactly the SVG wrapper that `logo_svg_from_upload` writes around a PNG.
 PICTURE = re.compile(
     rf'<svg xmlns="{SVG}" viewBox="0 0 (\d+) (\d+)"><image width="\d+" height="\d+" '
-    r'href="data:image/png;base64,[A-Za-z0-9+/]+=*"/></svg>'
+    r'href="data:image/png;base64,(?P<png>[A-Za-z0-9+/]+=*)"/></svg>'
 )
 # In a page or a PDF, a logo is at most this many times as wide as it is high.
 MAX_ASPECT_RATIO = 6

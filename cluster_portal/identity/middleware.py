@@ -13,7 +13,7 @@ from cluster_portal.identity.current import caching_identity, identity
 # Views whose URL names have these prefixes (allauth's log-in and account pages) work before the set-up.
 OPEN_PREFIXES = ("account_", "mfa_")
 # These are the URL names of the admin views that the set-up itself needs.
-SET_UP_URL_NAMES = ("identity_set_up", "login", "jsi18n")
+SET_UP_URL_NAMES = ("identity_set_up", "move-in", "login", "jsi18n")
 RETRY_AFTER_SECONDS = 3600
 
 View = TypeVar("View", bound=Callable)

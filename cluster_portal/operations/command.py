@@ -1,6 +1,8 @@
 """The base class of the management commands for the server administrator."""
 
+import os
 import re
+from pathlib import Path
 from typing import Any
 
 from botocore.exceptions import BotoCoreError, ClientError
@@ -20,3 +22,18 @@ class ServerCommand(BaseCommand):
             first_line = str(error.__cause__ or error).strip().partition("\n")[0] or repr(error)
             reason = re.sub(r"^\[Errno \d+\] ", "", first_line).removesuffix(".")
             raise CommandError(f"It failed, and nothing is lost: {reason}. Try again once that is solved.") from error
+
+
+def check_readable(file: Path, own_folder: Path) -> None:
+    """Raise CommandError with advice if this process may not read the file.
+
+    That happens easily, because root starts a command but it runs as one of the portal's system users.
+    """
+    try:
+        file.open("rb").close()
+    except PermissionError as error:
+        user = os.environ.get("USER", os.geteuid())
+        copying = f"install --owner={user} --mode=600 {file} {own_folder}/"
+        raise CommandError(
+            f"{file} may not be read by “{user}”, who runs this command. Copy it, and name the copy: {copying}"
+        ) from error

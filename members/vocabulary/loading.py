@@ -86,7 +86,7 @@ def _replace_vocabulary(vocabulary: Vocabulary, edition: str) -> int:
     lock_table(LaidOut)
     # Wait for transactions that are saving a member: they may be adding the same names.
     lock_table(Member)
-    with _marking_history_as_loaded():
+    with marking_history_as_loaded():
         if not LaidOut.objects.filter(table=_IN_USE, key=edition).exists():
             _delete_unused_terms()
             LaidOut.objects.filter(table__in=[_IN_USE, TERMS]).delete()
@@ -95,7 +95,7 @@ def _replace_vocabulary(vocabulary: Vocabulary, edition: str) -> int:
 
 
 @contextmanager
-def _marking_history_as_loaded() -> Iterator[None]:
+def marking_history_as_loaded() -> Iterator[None]:
     """Mark the history rows that the block writes, so that `BY_LOADING` finds them."""
     with pghistory.context(vocabulary=True):
         yield

@@ -59,6 +59,12 @@ folder=$(HOME=$PWD python3 -m site --user-site)
 mkdir -p "$folder"
 echo 'import os; os.system("touch /var/backups/cluster-portal/trapped")' > "$folder/trap.pth"
 """
+FIRST_WORK = """
+import sys
+sys.path.append("/opt/versions")
+from tests.support.moving import run_tasks_and_admit
+print("Number", run_tasks_and_admit().number)
+"""
 SMTP = "HOST=127.0.0.1\nPORT=2525\nFROM=Klasteris <portal@example.org>\n"
 AUTOMATIC_UPDATES = "/etc/apt/apt.conf.d/20auto-upgrades"
 VISITOR = "python3", "/opt/versions/tests/deploy/visitor.py"
@@ -192,11 +198,12 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
         assert after != before == home(server)
 
 
-def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails(versions):
+def test_this_code_is_installed_empty_takes_a_trial_and_is_restored_where_an_upgrade_fails(versions):
     with new_server(versions, "main") as server:
         # The package may have been on this machine for months, without ever running.
         server.run("touch", "/var/lib/apt/periodic/upgrade-stamp")
-        assert "Debian installs them automatically" in install(server, "--new", "--admitting-body", "board")
+        assert "Debian installs them automatically" in install(server, "--new", "--admitting-body", "council")
+        assert "council" in server.run("grep", "^ADMITTING_BODY=", "/etc/cluster-portal.env")
         # A second run, without the option, completes the installation and loads no cluster either.
         said = install(server, "--no-systemd")
         assert "  portal run web\n" in said
@@ -204,6 +211,7 @@ def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails
         link = said.splitlines()[-1]
         assert link.startswith(f"https://{HOST}/paskyra/nuoroda/")
         assert server.run(*VISITOR, "enter", link).startswith("200 /paskyra/2fa/")
+        assert "Number 105" in server.run("portal", "shell", "--command", FIRST_WORK)
         before = home(server)
         assert "Maisto klasteris" in before
         assert "bandomasis" not in before

@@ -11,18 +11,13 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPException, HTTPSConnection
 from http.cookies import SimpleCookie
+from pathlib import Path
 from ssl import _create_unverified_context
-from urllib.parse import urlencode, urlsplit
+from urllib.parse import urlsplit
 
 HOST = "klasteris.example.org"
-CLUSTER = {
-    "name_lt": "Maisto klasteris",
-    "name_genitive_lt": "Maisto klasterio",
-    "founders": "Alfa\nBeta",
-    "coordinator": "Alfa",
-    "vocabulary": "false",
-    "primary_colour": "#a01010",
-}
+TRIAL_FILE = Path(__file__).parents[1] / "released/1.7.0.portal"
+BOUNDARY = "next-field-of-the-form"
 EACH = 0.1  # This is the number of seconds between requests.
 UNVERIFIED = _create_unverified_context()  # The server's certificate is self-signed.
 
@@ -33,14 +28,14 @@ class Browser:
     def __init__(self) -> None:
         self.cookies: dict[str, str] = {}
 
-    def open(self, address: str, form: dict[str, str] | None = None) -> tuple[int, str, str]:
+    def open(self, address: str, form: bytes | None = None) -> tuple[int, str, str]:
         """GET the URL, or POST `form` to it, and return the final status, path and body after redirects."""
         headers = {"Host": HOST, "Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         if form is not None:
-            headers |= {"Content-Type": "application/x-www-form-urlencoded", "Origin": f"https://{HOST}"}
+            headers |= {"Content-Type": f"multipart/form-data; boundary={BOUNDARY}", "Origin": f"https://{HOST}"}
         path = urlsplit(address)._replace(scheme="", netloc="").geturl()
         connection = HTTPSConnection("127.0.0.1", context=UNVERIFIED, timeout=60)
-        connection.request("POST" if form is not None else "GET", path, urlencode(form or {}), headers)
+        connection.request("POST" if form is not None else "GET", path, form, headers)
         answer = connection.getresponse()
         text = answer.read().decode(errors="replace")
         for cookie in answer.headers.get_all("Set-Cookie") or []:
@@ -49,13 +44,19 @@ class Browser:
         return self.open(answer.headers["Location"]) if 300 < answer.status < 304 else (answer.status, path, text)
 
 
+def form_body(page: str, file: bytes = b"") -> bytes:
+    token = re.findall(r'name="csrfmiddlewaretoken" value="(\w+)"', page)[-1]
+    field = f"--{BOUNDARY}\r\nContent-Disposition: form-data; name="
+    start = f'{field}"csrfmiddlewaretoken"\r\n\r\n{token}\r\n{field}"file"; filename="a.portal"\r\n\r\n'
+    return start.encode() + file + f"\r\n--{BOUNDARY}--\r\n".encode()
+
+
 def enter(link: str) -> None:
-    """Log in by a one-time link, set a cluster up, and print the status, path and heading of the resulting page."""
+    """Log in by a one-time link, load a trial's file, and print the status, path and heading of the last page."""
     browser = Browser()
     status, path, page = browser.open(link)
-    for form in ({}, CLUSTER):
-        token = re.findall(r'name="csrfmiddlewaretoken" value="(\w+)"', page)[-1]
-        status, path, page = browser.open(path, {**form, "csrfmiddlewaretoken": token})
+    status, path, page = browser.open(path, form_body(page))
+    status, path, page = browser.open("/admin/move/in/", form_body(page, TRIAL_FILE.read_bytes()))
     print(status, path, *re.findall(r"<h1[^>]*>\s*(.*?)\s*</h1>", page, re.S))
 
 

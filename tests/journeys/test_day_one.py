@@ -1,8 +1,14 @@
-"""Browser test of a coordinator who starts an empty portal with one command, and admits her first new member."""
+"""Browser test of a coordinator who starts a trial with one command, plays an admission, and moves to a server."""
+
+import re
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import expect
 
+from cluster_portal.desk.start_page import open_setup_items
+from cluster_portal.mail.models import OutgoingMail
+from members.models import Member, PaymentNotice
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.journeys.trial import APPLICANT, apply, fill, latest_email, running_trial, vote_from_email
@@ -45,7 +51,9 @@ class CarefulHand(Hand):
         self.presses += 1
 
 
-def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
+def test_from_one_command_and_a_workbook_to_the_first_admission_and_a_server(
+    new_portal, bare, superuser, person, settings
+):
     hand = CarefulHand(new_portal.open_page())
     set_up(hand, new_portal.printed_url("Set up your cluster: "))
     take_first_steps(hand)
@@ -59,17 +67,63 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
     hand.begin()
     hand.open("Nauja kepykla")
     hand.press("link", "Pradėti balsavimą")
-    hand.press("button", "Pradėti steigėjų balsavimą")
+    hand.press("button", "Pradėti valdybos balsavimą")
     for index in range(3):
         vote_from_email(mailbox, food_cluster.contact_email(index))
     hand.page.reload()
     hand.press("link", "Užbaigti balsavimą")
-    hand.press("button", "Užbaigti steigėjų balsavimą")
+    hand.press("button", "Užbaigti valdybos balsavimą")
     hand.press("link", "Priimti į klasterį")
     hand.press("button", "Priimti nariu")
     assert "Nario numeris – 25" in latest_email(mailbox, APPLICANT)
     mailbox.goto("/naujienos/")
     expect(mailbox.locator("main")).to_contain_text("„Nauja kepykla“ tapo Maisto klasterio nare")
+
+    new_portal.run_python("from tests.support.moving import add_content; add_content()")
+    settings.DEMO = False
+    move(hand, CarefulHand(person(superuser.email, width=360)))
+    assert sorted(Member.objects.values_list("number", flat=True)) == [*range(1, 25), *range(101, 105)]
+    assert not PaymentNotice.objects.exists()
+    assert not OutgoingMail.objects.exists()
+    remaining = {item.page.removeprefix("admin:") for item in open_setup_items(superuser) if not item.is_for_servers}
+    not_done_in_trial = {"members_member_translate", "identity_identity_changelist?part=terms"}
+    assert remaining == {"members_member_voters", "members_member_invite"} | not_done_in_trial
+    # Once the trial hides what was left out, both portals must show the same.
+    new_portal.sql("UPDATE members_member SET status = 'mistake' WHERE number = 25 RETURNING id")
+    new_portal.sql("UPDATE news_post SET status = 'draft' WHERE member_id IS NOT NULL RETURNING id")
+    pages = read_public_pages(person())
+    assert len(pages) > 2 * 28
+    assert pages == read_public_pages(mailbox)
+
+
+def move(trial: CarefulHand, server: CarefulHand) -> None:
+    trial.begin()
+    trial.page.set_viewport_size({"width": 1280, "height": 800})
+    trial.press("link", "Nustatymai")
+    trial.press("link", "Perkėlimas į serverį")
+    trial.page.set_viewport_size({"width": 360, "height": 740})
+    assert faults(trial.page) == []
+    with trial.page.expect_download() as download:
+        trial.page.get_by_role("button", name="Atsisiųsti failą").press("Enter")
+    trial.presses += 1
+    server.begin()
+    server.choose_file("file", download.value.suggested_filename, download.value.path().read_bytes())
+    server.page.set_default_timeout(120_000)
+    server.press("button", "Įkelti failą")
+    expect(server.page.get_by_text("Portalas veikia.")).to_be_visible()
+    assert trial.presses + server.presses <= 8
+
+
+def read_public_pages(page) -> dict[str, list[str]]:
+    """Return the words and the places of the pictures on each page of the sitemap, below the banner."""
+    pages = {}
+    for url in re.findall("<loc>(.*?)</loc>", page.request.get("/sitemap.xml").text()):
+        path = urlsplit(url).path
+        html = page.request.get(path).text()
+        pages[path] = re.sub(
+            r"<[^>]*>|https?://[^/]+", " ", html[html.index("<main") :].replace("<img", "picture <img")
+        ).split()
+    return pages
 
 
 def set_up(hand: CarefulHand, link: str) -> None:
@@ -77,6 +131,7 @@ def set_up(hand: CarefulHand, link: str) -> None:
     hand.presses += 1
     fill(hand.page, first_name="Ona", last_name="Onaitė", email="ona@example.org", primary_colour="#a01010")
     fill(hand.page, name_lt="Maisto klasteris", name_genitive_lt="Maisto klasterio")
+    hand.page.get_by_label("Valdyba", exact=True).press("Space")
     fill(hand.page, founders="\n".join(food_cluster.FOUNDERS), coordinator=food_cluster.FOUNDERS[0])
     hand.press("button", "Atverti portalą")
     assert faults(hand.page) == []

@@ -2,6 +2,8 @@
 
 import re
 import signal
+import subprocess
+import sys
 from contextlib import closing, contextmanager
 
 import psycopg2
@@ -10,6 +12,7 @@ from playwright.sync_api import expect
 from cluster_portal.local_services.postgres import database_url
 from tests.support.factories import company_code
 from tests.support.members.accounts import code_in
+from tests.support.paths import ROOT
 from tests.support.processes import free_port
 from tests.support.supervisor import TIMEOUT, environment, read_until_ready, supervisor
 
@@ -32,6 +35,10 @@ class Trial:
         """Open a page on a phone, in a new session."""
         url = self.printed_url("Portal ready at ")
         return self.new_context(base_url=url, viewport={"width": 360, "height": 740}, **options).new_page()
+
+    def run_python(self, code: str) -> None:
+        command = [sys.executable, "manage.py", "shell", "--command", code]
+        subprocess.run(command, cwd=ROOT, env=environment(self.data_dir), check=True)
 
     def sql(self, statement: str) -> list[tuple]:
         with closing(psycopg2.connect(database_url(self.data_dir))) as database, database, database.cursor() as cursor:

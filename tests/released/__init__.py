@@ -2,7 +2,8 @@
 
 `surface.txt` lists everything that users and programs rely on in any release. Each archive is a backup made by a
 release. The commit of 1.1.0 still called itself 1.0.0, and so does the manifest of its archive.
-`member_lists/` has untidy files that a release has imported.
+`member_lists/` has untidy files that a release has imported. `1.7.0.portal` is a trial's file, as
+`tests/journeys/test_day_one.py` downloads it.
 
 At a release, run `python -m tests.released` to add the new entries to the surface, and then `make snapshot`. If there
 are new tables or columns, make another archive:

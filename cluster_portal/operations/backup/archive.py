@@ -27,6 +27,8 @@ from cluster_portal.base.admitting_body import FOUNDERS
 
 DUMP = "database.dump"
 MANIFEST = "manifest.json"
+# A trial's backup has this empty part. Earlier releases would fail on a new field of the manifest.
+TRIAL_MARKER = "trial"
 # Every file that `age` has encrypted starts with these bytes.
 AGE_SIGNATURE = b"age-encryption.org/"
 # The manifest's checksum is stored in this PAX header, which other tar programs ignore.
@@ -54,6 +56,12 @@ class Manifest:
     @property
     def backup_time(self) -> datetime:
         return datetime.fromisoformat(self.made_at)
+
+
+def is_backup(file: IO[bytes]) -> bool:
+    """Return whether the file begins as an encrypted file or a tar archive does."""
+    header = file.read(tarfile.BLOCKSIZE)
+    return header.startswith(AGE_SIGNATURE) or tarfile.POSIX_MAGIC in header
 
 
 def sha256_of(content: IO[bytes]) -> str:

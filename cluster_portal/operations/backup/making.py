@@ -25,6 +25,7 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.backup import database
 from cluster_portal.operations.backup.archive import (
     DUMP,
+    TRIAL_MARKER,
     ArchiveWriter,
     open_archive_for_reading,
     open_archive_for_writing,
@@ -156,6 +157,8 @@ def add_database(archive: ArchiveWriter, snapshot: str, made_at: datetime, tempo
         with running_subprocess(command, stdout=dump, env=environment):
             pass
         archive.add(DUMP, dump)
+    if settings.TRIAL:
+        archive.add(TRIAL_MARKER, BytesIO())
     archive.write_manifest(
         version=__version__,
         made_at=made_at.isoformat(),

@@ -27,6 +27,7 @@ from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.operations.backup import database, skipping
 from cluster_portal.operations.backup.archive import (
     DUMP,
+    TRIAL_MARKER,
     Manifest,
     iter_archive_files,
     open_archive_for_reading,
@@ -45,14 +46,21 @@ OBJECT_IN_USE = "55006"
 
 
 def restore(
-    path: Path, identity: str, *, replace: bool, drill: bool, stood_still: bool, report: Callable[[str], None]
+    path: Path,
+    identity: str,
+    *,
+    replace: bool,
+    drill: bool,
+    stood_still: bool,
+    from_trial: bool,
+    report: Callable[[str], None],
 ) -> str:
     """Replace the database with the one in a backup archive, and restore the uploaded files.
 
     The previous database is not dropped but renamed. Return its new name.
 
     `identity` is the path of the private key for an encrypted archive. `replace` allows overwriting an existing portal.
-    `report` receives progress messages.
+    `from_trial` allows a trial's backup outside a trial. `report` receives progress messages.
 
     The restored portal runs no tasks until `manage.py resume`. With `drill` (a practice restore) it can never be
     resumed. With `stood_still` (nothing has happened since the backup) it skips no numbers and runs tasks at once.
@@ -61,6 +69,12 @@ def restore(
         report("Reading the archive …")
         with open_archive_for_reading(path, identity) as archive:
             manifest = verify_archive(archive)
+        if TRIAL_MARKER in manifest.parts and not settings.TRIAL and not from_trial:
+            raise CommandError(
+                "This is a trial’s backup. Unless the trial had EMAIL_URL, its emails were never sent, but its"
+                " invitations, payment notices and votes would count as real. Use the file from the trial’s Settings →"
+                " “Move to a server” instead. To restore the backup all the same, add --from-trial."
+            )
         _check_backup_restorable(manifest, replace)
         check_database_privileges()
         known_keys = skipping.read_known_keys()

@@ -28,7 +28,7 @@ def purpose() -> Finding:
     """Check that DEBUG, DEMO and TRIAL are off, unless the portal runs on localhost."""
     enabled = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
     if not enabled and settings.TRIAL and not is_local_site():
-        found = f"a trial serves {settings.SITE_URL}: it makes no backups, and its database cannot move to a server"
+        found = f"a trial serves {settings.SITE_URL}: it makes no backups"
         return warning_finding(found, "install the portal on a server, or set TRIAL=0 if this is one")
     if not enabled:
         return ok_finding("neither DEBUG nor DEMO is on")

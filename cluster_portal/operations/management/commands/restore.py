@@ -1,12 +1,10 @@
 """Restores a backup in place of the current portal."""
 
-import os
 from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
 from django.conf import settings
-from django.core.management import CommandError
 
 from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.base.folders import is_running
@@ -14,7 +12,7 @@ from cluster_portal.base.restored import resume_command
 from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.checks.keys import encryption_keys
-from cluster_portal.operations.command import ServerCommand
+from cluster_portal.operations.command import ServerCommand, check_readable
 
 
 class Command(ServerCommand):
@@ -26,6 +24,7 @@ class Command(ServerCommand):
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("file", type=Path)
         parser.add_argument("--replace", action="store_true", help="although there is a portal already")
+        parser.add_argument("--from-trial", action="store_true", help="although a trial made the backup")
         quiet = parser.add_mutually_exclusive_group()
         quiet.add_argument("--drill", action="store_true", help="to practise or to look: the copy stays quiet for ever")
         quiet.add_argument(
@@ -42,10 +41,10 @@ class Command(ServerCommand):
 
         `identity` is the file with the private key for an encrypted backup.
         """
-        check_readable(file)
+        check_readable(file, settings.BACKUP_DIR)
         key_path = ""
         if identity:
-            check_readable(identity)
+            check_readable(identity, settings.BACKUP_DIR)
             key_path = str(identity.absolute())
         with connect_as_table_owner():
             replaced_name = restore(
@@ -54,6 +53,7 @@ class Command(ServerCommand):
                 replace=options["replace"],
                 drill=options["drill"],
                 stood_still=options["stood_still"],
+                from_trial=options["from_trial"],
                 report=self.print_progress,
             )
             keys = encryption_keys()
@@ -78,18 +78,3 @@ class Command(ServerCommand):
         """Print a progress message and flush it, because the next stage may take minutes."""
         self.stdout.write(message)
         self.stdout.flush()
-
-
-def check_readable(file: Path) -> None:
-    """Raise CommandError with advice if this process may not read the file.
-
-    That happens easily, because root starts the restore but it runs as the system user who owns the tables.
-    """
-    try:
-        file.open("rb").close()
-    except PermissionError as error:
-        user = os.environ.get("USER", os.geteuid())
-        copying = f"install --owner={user} --mode=600 {file} {settings.BACKUP_DIR}/"
-        raise CommandError(
-            f"{file} may not be read by “{user}”, who restores. Copy it, and name the copy: {copying}"
-        ) from error

@@ -193,6 +193,19 @@ def test_a_calendar_entry_is_newer_than_its_lost_versions(portal):
     assert event.events.count() == 1
 
 
+def test_outside_a_trial_a_trials_backup_is_restored_only_on_request(portal, settings):
+    settings.TRIAL = True
+    backup = portal.back_up()
+    later = factories.member()
+    with pytest.raises(CommandError, match="add --replace"):
+        call_command("restore", backup)
+    settings.TRIAL = False
+    with pytest.raises(CommandError, match=r"never sent.*Move to a server.*--from-trial"):
+        call_command("restore", backup, "--replace")
+    call_command("restore", backup, "--replace", "--from-trial")
+    assert not Member.objects.filter(pk=later.pk).exists()
+
+
 def test_only_a_restore_that_may_have_lost_records_skips_numbers(portal):
     call_command("restore", portal.archive, "--replace", "--stood-still")
     exact = max(Member.objects.values_list("number", flat=True)) + 1

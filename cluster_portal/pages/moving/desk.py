@@ -1,0 +1,156 @@
+"""The trial's page that gives the file, and the view of an empty portal that takes it."""
+
+from functools import partial
+from io import BytesIO
+
+from django import forms
+from django.conf import settings
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied, ValidationError
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase
+from django.shortcuts import redirect
+from django.urls import URLPattern, path
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.models import Application, Ballot
+from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.models import Task
+from cluster_portal.desk.permissions import is_lead_coordinator
+from cluster_portal.desk.site import CoordinatorSite
+from cluster_portal.identity.set_up import NEEDS_COMMAND, PORTAL_IS_OPEN
+from cluster_portal.pages.moving.checking import fits_one_request
+from cluster_portal.pages.moving.file import (
+    BYTES_MAX,
+    FILE_NAME,
+    TrialFile,
+    moving_uploads,
+    open_temporary_file,
+    write_file,
+)
+from cluster_portal.pages.moving.loading import arrives_as_draft, load, refuse_unless_empty
+from cluster_portal.pages.moving.tables import select_records
+from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, Payment, Transfer, User, YearlyFigures
+from members.permissions import logged_in_user_or_403
+from news.models import Post, Registration
+
+TITLE = _("Move to a server")
+
+
+class MembersField(forms.ModelMultipleChoiceField):
+    def label_from_instance(self, obj: Member) -> str:
+        """Name the member with the addresses that will get its emails, because they may be a tester's."""
+        addresses = [obj.contact_email or obj.email]
+        if hasattr(obj, "billing"):
+            addresses.append(obj.billing.email)
+        return " · ".join(filter(None, [obj.name, *addresses]))
+
+
+def _was_admitted(member_field: str) -> Exists:
+    return Exists(Application.objects.filter(member=OuterRef(member_field)))
+
+
+class TestsForm(forms.Form):
+    members = MembersField(
+        Member.objects.unmerged().select_related("billing").order_by(_was_admitted("pk").desc(), "sort_key"),
+        label=_("Tick the members that were only tests"),
+        help_text=_(
+            "They stay behind, with all posts about them. Check the others’ addresses: they will get real emails, and"
+            " a contact person can read what is for members only."
+        ),
+        widget=forms.CheckboxSelectMultiple,
+        initial=lambda: Member.objects.filter(_was_admitted("pk")),
+        required=False,
+    )
+    posts = forms.ModelMultipleChoiceField(
+        Post.objects.all(),
+        label=_("Tick the posts and pages that were only tests"),
+        widget=forms.CheckboxSelectMultiple,
+        initial=lambda: Post.objects.filter(_was_admitted("member")),
+        required=False,
+    )
+
+    def clean_members(self) -> QuerySet[Member]:
+        members = self.cleaned_data["members"]
+        if members.filter(is_coordinator=True).exists() or not Member.objects.founders().exclude(pk__in=members):
+            raise ValidationError(gettext("The coordinating member and at least one founder must move."))
+        return members
+
+
+def may_move(request: HttpRequest) -> bool:
+    return settings.TRIAL and is_lead_coordinator(request.user)
+
+
+def move_out(site: CoordinatorSite, request: HttpRequest) -> HttpResponseBase:
+    if not settings.TRIAL:
+        raise Http404
+    if not may_move(request):
+        raise PermissionDenied
+    form = TestsForm(submitted_data(request))
+    if not form.is_valid():
+        status = 422 if form.errors else 200
+        return site.show(request, "admin/move.html", TITLE, status, form=form, **_describe_move())
+    records = select_records(form.cleaned_data["members"], form.cleaned_data["posts"])
+    file = open_temporary_file()
+    write_file(records, file)
+    file.seek(0)
+    Transfer.objects.create(
+        person=logged_in_user_or_403(request),
+        what=Transfer.What.MEMBERS,
+        file=FILE_NAME,
+        rows=sum(isinstance(record, Member) for record in records),
+    )
+    return FileResponse(file, as_attachment=True, filename=FILE_NAME)
+
+
+def _describe_move() -> dict[str, object]:
+    records = select_records(Member.objects.none(), Post.objects.none())
+    staying = {
+        _("Accounts"): User.objects.count(),
+        _("Applications"): Application.objects.count(),
+        _("Ballots"): Ballot.objects.count(),
+        _("Calculated fees"): Fee.objects.count(),
+        _("Payments"): Payment.objects.count(),
+        _("Yearly figures"): YearlyFigures.objects.count(),
+        _("Registrations"): Registration.objects.count(),
+        _("Tasks"): Task.objects.count(),
+        _("Scheduled departures"): Departure.objects.waiting().count(),
+    }
+    has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(steps__kind__in=MembershipStep.OF_STATUS)
+    return {
+        "staying": {label: count for label, count in staying.items() if count},
+        "fee_settings": FeeSettings.current(),
+        "founders": Member.objects.founders(),
+        "changed_members": Member.objects.unmerged().filter(has_changed_status).distinct(),
+        "drafts": [post for post in Post.objects.exclude(status=Post.Status.DRAFT) if arrives_as_draft(post)],
+        "fits_one_request": fits_one_request(records, sum(upload.size for upload in moving_uploads(records))),
+        "needs_command": NEEDS_COMMAND,
+        "megabytes_max": BYTES_MAX // 1024**2,
+    }
+
+
+def move_in(request: HttpRequest) -> HttpResponseBase:
+    """Load the file from the set-up page. While the portal is empty, the desk's start page leads back there."""
+    if not request.user.is_superuser:
+        raise PermissionDenied
+    if request.method != "POST":
+        return redirect("admin:index")
+    try:
+        refuse_unless_empty()
+        file = TrialFile(request.FILES.get("file", BytesIO()))
+        if not fits_one_request(file.records, file.upload_bytes):
+            raise ValidationError(NEEDS_COMMAND)
+        load(file, logged_in_user_or_403(request))
+    except ValidationError as refusal:
+        messages.error(request, " ".join([gettext("Nothing was saved."), *refusal.messages]))
+    else:
+        messages.success(request, PORTAL_IS_OPEN)
+    return redirect("admin:index")
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    return [
+        path("move/", site.admin_view(partial(move_out, site)), name="move-out"),
+        path("move/in/", site.admin_view(move_in), name="move-in"),
+    ]

@@ -1,0 +1,176 @@
+"""Tests of a trial's page, and of what arrives on the server."""
+
+from contextlib import contextmanager
+from datetime import timedelta
+
+import pytest
+from django.contrib.messages import get_messages
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.utils import timezone
+from PIL import Image
+
+from applications.models import DecisionRule
+from applications.workflow.admission import admit
+from cluster_portal.base.uploads.photos import resize_photo
+from cluster_portal.desk.models import Note
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.identity.logo import logo_svg_from_upload
+from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.pages.moving import checking
+from cluster_portal.pages.moving.file import uploads_of
+from cluster_portal.pages.moving.tables import MOVING, moving_fields
+from members.models import Member, Tag, Transfer, User
+from members.vocabulary.loading import add_new_default_terms
+from news.models import Picture, Post
+from news.tasks import posts_to_mail
+from tests.support import factories
+from tests.support.fees import factories as fees
+from tests.support.markup import visible_words
+from tests.support.moving import add_content
+from tests.support.savepoints import taken_back
+from tests.support.storages import storages_in
+from tests.support.uploads import encoded, jpeg
+
+pytestmark = pytest.mark.usefixtures("trial", "tiny_default_vocabulary")
+PAGE = "/admin/move/"
+
+
+@pytest.fixture
+def moving(client, superuser, settings, tmp_path):
+    """Return a context manager. Its block fills a trial and the page's ticks, and its end moves the trial."""
+    client.force_login(superuser)
+
+    @contextmanager
+    def move():
+        ticks = {}
+        with taken_back():
+            factories.founders()
+            yield ticks
+            content = client.post(PAGE, ticks).getvalue()
+        connection.check_constraints()
+        factories.bare_portal()
+        settings.TRIAL = False
+        settings.ADMITTING_BODY = "founders"
+        settings.SITE_URL = "https://klasteris.example.org"
+        settings.STORAGES = storages_in(tmp_path / "server")
+        answer = client.post("/admin/move/in/", {"file": SimpleUploadedFile("a.portal", content)})
+        assert str(*get_messages(answer.wsgi_request)).startswith("Portalas veikia")
+
+    return move
+
+
+def rows() -> dict[str, list[dict]]:
+    changed_on_purpose = {"logo", "file", "body_lt", "is_mailed", "admitting_body"}
+    return {
+        model._meta.label: list(model.objects.order_by("pk").values(*moving_fields(model) - changed_on_purpose))
+        for model in MOVING
+    }
+
+
+def words_of(response) -> str:
+    return " ".join(visible_words(response))
+
+
+def test_every_moving_table_arrives_with_its_keys_times_and_files(moving, superuser, client):
+    with moving():
+        add_new_default_terms()
+        add_content()
+        fees.fee_settings()
+        cluster = Identity.objects.get()
+        cluster.picture, cluster.small_picture = resize_photo(jpeg("blue", (900, 600)))
+        cluster.mark = logo_svg_from_upload(encoded(Image.new("RGB", (60, 20), "navy")))
+        cluster.save()
+        before = rows()
+    assert all(before.values())
+    assert rows() == before
+    uploads = [upload for model in MOVING for record in model.objects.all() for upload in uploads_of(record)]
+    assert len([upload for upload in uploads if upload.size]) == 9 + 7
+    text = Post.objects.get(slug="paroda").body_lt
+    assert "(https://klasteris.example.org/nariai/)" in text
+    assert Picture.objects.get().name in text
+    assert client.get(Picture.objects.get().small.url).status_code == 200
+    assert (Note.objects.get().record.name, Note.objects.get().author) == ("Duonos namai", superuser)
+    assert User.objects.get() == superuser
+    assert Transfer.objects.get(what="import").rows == 9
+    assert not OutgoingMail.objects.exists()
+    assert not posts_to_mail()
+    assert "Duonos namai" in client.get("/nariai/?q=raugo").text
+
+
+def test_tests_stay_behind_with_their_posts_pictures_notes_and_own_tags(moving, superuser):
+    with moving() as ticks:
+        add_content()
+        factories.member("Tikras", offers=["bendra"])
+        test = factories.member("Bandymas", offers=["bendra", "asdf"])
+        factories.member("Klaida", status="mistake", seeks=["qwerty"])
+        Note.objects.create(record=test, text="Netikra", author=superuser)
+        Post.objects.create(slug="apie-bandyma", title_lt="Bandymas", body_lt="Tekstas", member=test)
+        ticks |= {"members": test.pk, "posts": Post.objects.get(slug="paroda").pk}
+    assert not Member.with_mistakes.filter(name__in=["Bandymas", "Klaida"])
+    assert {post.slug for post in Post.objects.all()} == {"istatai", "stendas"}
+    assert list(Tag.meant_by(["bendra", "asdf", "qwerty"])) == ["bendra"]
+    assert Note.objects.count() == 1
+    assert not Picture.objects.exists()
+
+
+def test_what_members_have_yet_to_hear_of_arrives_as_a_draft(moving, client):
+    now = timezone.now()
+    with moving():
+        factories.event("bus", mailed_at=now)
+        factories.event("buvo", title_lt="Praėjęs", starts_at=now - timedelta(days=1), members_only=True)
+        factories.call("ieskome")
+        Post.objects.create(slug="rytoj", title_lt="Rytoj", status="published", published_at=now + timedelta(days=1))
+        assert "paskelbti iš naujo Rytoj; Stendas; Mokymai Pažymėkite" in words_of(client.get(PAGE))
+    assert {post.slug for post in Post.objects.filter(status="draft", mailed_at=None)} == {"bus", "ieskome", "rytoj"}
+    assert Post.objects.get(slug="buvo").status == "members"
+
+
+def test_the_body_and_the_rule_in_force_move_and_the_server_keeps_its_own_safeguards(moving, settings):
+    with moving():
+        settings.ADMITTING_BODY = "council"
+        Identity.objects.update(sender_address="bandymas@example.org", second_factor="offered")
+        DecisionRule.objects.create(voting_days=9)
+    cluster = Identity.objects.get()
+    assert (cluster.body, cluster.sender_address, cluster.second_factor) == ("council", "", "required")
+    assert DecisionRule.objects.get().voting_days == 9
+
+
+def test_the_page_ticks_what_an_admission_made_and_shows_what_was_played(desk, coordinator, applicant, founders):
+    test = admit(factories.approved(applicant, coordinator, founders), coordinator).member
+    factories.event()
+    fees.fee_settings()
+    fees.payment(fees.fee(factories.member("Sustojęs", status="suspended", contact_email="mano@example.org")))
+    page = desk.get(PAGE)
+    assert [field.value() for field in page.context["form"]] == [[test.pk], [test.posts.get().pk]]
+    words = words_of(page)
+    assert "Prašymai: 1 Balsavimai: 1 Priskaičiuoti mokesčiai: 1 Mokėjimai: 1 Laiškai" in words
+    for part in ("LT12 1000 0111 0100 1000", "Sustojęs (sustabdyta", "Sustojęs mano@example.org"):
+        assert part in words
+
+
+def test_the_page_names_the_command_and_the_backup_only_if_they_apply(desk, founders, settings, monkeypatch):
+    settings.EMAIL_URL = ""
+    assert "errornote" not in desk.get(PAGE).text
+    settings.EMAIL_URL = "smtp://mail.example.org"
+    monkeypatch.setattr(checking, "REQUEST_SECONDS_MAX", 0)
+    words = words_of(desk.get(PAGE))
+    assert "portal load-trial" in words
+    assert "numeriai pasikartotų" in words
+
+
+def test_the_coordinating_member_must_move_and_only_a_download_is_logged(desk, coordinator, founders):
+    assert "Būtina perkelti" in desk.post(PAGE, {"members": founders[2].pk}).text
+    assert desk.post(PAGE, {"members": founders[0].pk}).getvalue().startswith(b"PK")
+    assert Transfer.objects.values_list("person", "what", "rows").get() == (coordinator.pk, "members", 4)
+
+
+def test_only_a_trial_has_the_page_and_only_for_those_who_see_everything(desk, client, settings):
+    client.force_login(factories.person(is_staff=True, desk_areas=[DeskArea.SETTINGS, DeskArea.MEMBERS]))
+    assert client.post(PAGE).status_code == 403
+    assert PAGE in desk.get("/admin/settings/").text
+    settings.TRIAL = False
+    settings.DEMO = True
+    assert desk.post(PAGE).status_code == 404
+    assert PAGE not in desk.get("/admin/settings/").text

@@ -1,0 +1,16 @@
+import pytest
+from django.core.management import call_command
+
+from cluster_portal.identity.models import Identity
+from cluster_portal.pages.moving.tables import MOVING
+from members.models import Member
+from tests.support.paths import ROOT
+
+
+@pytest.mark.slow
+def test_the_first_file_of_a_trial_still_loads(bare, superuser, client):
+    call_command("load_trial", ROOT / "tests/released/1.7.0.portal")
+    assert sum(model.objects.exists() for model in MOVING) == 25
+    assert Identity.objects.get().body == "board"
+    assert Member.objects.exclude(logo="").count() == 28
+    assert "Protokolas" in client.get("/naujienos/paroda/").text
