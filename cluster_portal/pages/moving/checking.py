@@ -18,24 +18,24 @@ from cluster_portal.base.uploads.photos import resize_photo, small_copy_name
 from cluster_portal.identity import logo
 from cluster_portal.identity.models import Identity
 from cluster_portal.pages.moving.file import DAMAGED, moving_uploads
-from members.models import Member, MemberPhoto
+from members.models import Member, MemberPhoto, Tag
 from members.organisation.logo import resize_to_png
 from news.models import Picture
 
 # These models have a photograph, and this field for its small copy.
 SMALL_COPIES: dict[type[Model], str] = {Identity: "small_picture", MemberPhoto: "small", Picture: "small"}
 PHOTO_NAME = r"[0-9a-f]{16}-[1-9]\d{0,3}x[1-9]\d{0,3}\.webp"
-# Loading takes about this long on 2 cores. The limit is half the time that nginx waits, for slower servers.
-SECONDS_PER_MEMBER = 0.05
-SECONDS_PER_UPLOAD = 0.2
-SECONDS_PER_PHOTO = 1
-REQUEST_SECONDS_MAX = 30
+# Loading takes about this long on 2 cores. nginx waits for 60 seconds, which leaves room for a slower server.
+SECONDS_PER_ROW: dict[type[Model], float] = {Member: 0.1, Tag: 0.015}
+SECONDS_PER_UPLOAD = 0.3
+SECONDS_PER_PHOTO = 1.5
+REQUEST_SECONDS_MAX = 40
 # The compressed rows of a file that is quick enough for a request take less than this.
 ROWS_BYTES = 1024**2
 
 
 def fits_one_request(records: list[Model], upload_bytes: int) -> bool:
-    seconds = SECONDS_PER_MEMBER * sum(isinstance(record, Member) for record in records)
+    seconds = sum(SECONDS_PER_ROW.get(type(record), 0) for record in records)
     for upload in moving_uploads(records):
         seconds += SECONDS_PER_PHOTO if upload.field.model in SMALL_COPIES else SECONDS_PER_UPLOAD
     return seconds <= REQUEST_SECONDS_MAX and upload_bytes + ROWS_BYTES <= settings.PICTURE_MAX_BYTES

@@ -25,7 +25,7 @@ from news.models import Post
 # These tables have thousands of rows, and triggers that run after each statement.
 VOCABULARY: list[type[Model]] = [LaidOut, Tag, TagName]
 # These keep each statement within STATEMENT_TIMEOUT.
-ROWS_AT_ONCE = 2000
+ROWS_AT_ONCE = 100
 KEYS_AT_ONCE = 100_000
 
 
