@@ -60,8 +60,6 @@ mkdir -p "$folder"
 echo 'import os; os.system("touch /var/backups/cluster-portal/trapped")' > "$folder/trap.pth"
 """
 FIRST_WORK = """
-import sys
-sys.path.append("/opt/versions")
 from tests.support.moving import run_tasks_and_admit
 print("Number", run_tasks_and_admit().number)
 """

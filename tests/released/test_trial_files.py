@@ -10,7 +10,8 @@ from tests.support.paths import ROOT
 @pytest.mark.slow
 def test_the_first_file_of_a_trial_still_loads(bare, superuser, client):
     call_command("load_trial", ROOT / "tests/released/1.7.0.portal")
-    assert sum(model.objects.exists() for model in MOVING) == 25
+    # A table that was added since must be named here.
+    assert [model for model in MOVING if not model.objects.exists()] == []
     assert Identity.objects.get().body == "board"
     assert Member.objects.exclude(logo="").count() == 28
     assert "Protokolas" in client.get("/naujienos/paroda/").text

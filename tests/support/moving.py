@@ -10,6 +10,8 @@ from PIL import Image
 
 from applications.models import AdmissionTerms, FormQuestion, TermsFile
 from applications.workflow.admission import admit
+from applications.workflow.balloting import close_voting
+from applications.workflow.voting import cast_vote
 from cluster_portal.base.uploads.photos import resize_photo
 from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail, Wording
@@ -63,11 +65,11 @@ def run_tasks_and_admit() -> Member:
         import_string(task)()
     coordinator = User.objects.get()
     assert not OutgoingMail.objects.exclude(to=coordinator.email)
-    board = list(Member.objects.founders())
-    for member in board:
-        member.voter = factories.person()
-        create_voter(member, member.voter)
-    application = factories.approved(factories.person(), coordinator, board, offers=["naujas gaminys"])
-    member = admit(application, coordinator).member
+    voters = [create_voter(member, factories.person()).user for member in Member.objects.founders()]
+    application = factories.voting(factories.person(), coordinator, offers=["naujas gaminys"])
+    for voter in voters[:3]:
+        cast_vote(application, voter, "for")
+    factories.past_deadline(application)
+    member = admit(close_voting(application, None), coordinator).member
     assert OutgoingMail.objects.filter(to=application.applicant.email)
     return member

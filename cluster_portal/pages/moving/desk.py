@@ -29,45 +29,54 @@ from cluster_portal.pages.moving.file import (
     open_temporary_file,
     write_file,
 )
-from cluster_portal.pages.moving.loading import arrives_as_draft, load, refuse_unless_empty
-from cluster_portal.pages.moving.tables import select_records
+from cluster_portal.pages.moving.loading import load, must_be_published_again, refuse_unless_empty
+from cluster_portal.pages.moving.tables import lasting_steps, select_records
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, Payment, Transfer, User, YearlyFigures
 from members.permissions import logged_in_user_or_403
 from news.models import Post, Registration
 
 TITLE = _("Move to a server")
+# The session keeps the ticks, because the coordinator may correct something and download the file again.
+LAST_CHOICE = "move-ticks"
 
 
 class MembersField(forms.ModelMultipleChoiceField):
     def label_from_instance(self, obj: Member) -> str:
         """Name the member with the addresses that will get its emails, because they may be a tester's."""
-        addresses = [obj.contact_email or obj.email]
+        addresses = [obj.contact_email, obj.email]
         if hasattr(obj, "billing"):
             addresses.append(obj.billing.email)
-        return " · ".join(filter(None, [obj.name, *addresses]))
+        return " · ".join(filter(None, dict.fromkeys([obj.name, *addresses])))
 
 
-def _was_admitted(member_field: str) -> Exists:
-    return Exists(Application.objects.filter(member=OuterRef(member_field)))
+def _made_by_admission(member_field: str) -> Exists:
+    # A real member gets an application too, by a readmission or a merge. It is older than that application.
+    return Exists(Application.objects.filter(member=OuterRef(member_field), created_at__lte=OuterRef("created_at")))
+
+
+def _proposed_ticks() -> dict[str, set[int]]:
+    posts = Post.objects.filter(_made_by_admission("member") | Q(member__status=Member.Status.MISTAKE))
+    return {
+        "members": {member.pk for member in Member.objects.filter(_made_by_admission("pk"))},
+        "posts": {post.pk for post in posts},
+    }
 
 
 class TestsForm(forms.Form):
     members = MembersField(
-        Member.objects.unmerged().select_related("billing").order_by(_was_admitted("pk").desc(), "sort_key"),
+        Member.objects.unmerged().select_related("billing").order_by(_made_by_admission("pk").desc(), "sort_key"),
         label=_("Tick the members that were only tests"),
         help_text=_(
             "They stay behind, with all posts about them. Check the others’ addresses: they will get real emails, and"
             " a contact person can read what is for members only."
         ),
         widget=forms.CheckboxSelectMultiple,
-        initial=lambda: Member.objects.filter(_was_admitted("pk")),
         required=False,
     )
     posts = forms.ModelMultipleChoiceField(
         Post.objects.all(),
         label=_("Tick the posts and pages that were only tests"),
         widget=forms.CheckboxSelectMultiple,
-        initial=lambda: Post.objects.filter(_was_admitted("member")),
         required=False,
     )
 
@@ -87,10 +96,17 @@ def move_out(site: CoordinatorSite, request: HttpRequest) -> HttpResponseBase:
         raise Http404
     if not may_move(request):
         raise PermissionDenied
-    form = TestsForm(submitted_data(request))
+    ticks = _proposed_ticks()
+    for name, earlier in request.session.get(LAST_CHOICE, {}).items():
+        ticks[name] = ticks[name].difference(earlier["proposed"]).union(earlier["ticked"])
+    form = TestsForm(submitted_data(request), initial={name: list(keys) for name, keys in ticks.items()})
     if not form.is_valid():
         status = 422 if form.errors else 200
         return site.show(request, "admin/move.html", TITLE, status, form=form, **_describe_move())
+    request.session[LAST_CHOICE] = {
+        name: {"proposed": list(keys), "ticked": [record.pk for record in form.cleaned_data[name]]}
+        for name, keys in _proposed_ticks().items()
+    }
     records = select_records(form.cleaned_data["members"], form.cleaned_data["posts"])
     file = open_temporary_file()
     write_file(records, file)
@@ -117,13 +133,15 @@ def _describe_move() -> dict[str, object]:
         _("Tasks"): Task.objects.count(),
         _("Scheduled departures"): Departure.objects.waiting().count(),
     }
-    has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(steps__kind__in=MembershipStep.OF_STATUS)
+    has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(
+        steps__in=lasting_steps().filter(kind=MembershipStep.Kind.END)
+    )
     return {
         "staying": {label: count for label, count in staying.items() if count},
         "fee_settings": FeeSettings.current(),
         "founders": Member.objects.founders(),
         "changed_members": Member.objects.unmerged().filter(has_changed_status).distinct(),
-        "drafts": [post for post in Post.objects.exclude(status=Post.Status.DRAFT) if arrives_as_draft(post)],
+        "drafts": [post for post in Post.objects.all() if must_be_published_again(post)],
         "fits_one_request": fits_one_request(records, sum(upload.size for upload in moving_uploads(records))),
         "needs_command": NEEDS_COMMAND,
         "megabytes_max": BYTES_MAX // 1024**2,
@@ -141,11 +159,11 @@ def move_in(request: HttpRequest) -> HttpResponseBase:
         file = TrialFile(request.FILES.get("file", BytesIO()))
         if not fits_one_request(file.records, file.upload_bytes):
             raise ValidationError(NEEDS_COMMAND)
-        load(file, logged_in_user_or_403(request))
+        summary = load(file, logged_in_user_or_403(request))
     except ValidationError as refusal:
         messages.error(request, " ".join([gettext("Nothing was saved."), *refusal.messages]))
     else:
-        messages.success(request, PORTAL_IS_OPEN)
+        messages.success(request, f"{PORTAL_IS_OPEN} {summary}")
     return redirect("admin:index")
 
 

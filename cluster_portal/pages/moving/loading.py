@@ -8,17 +8,17 @@ from django.core.files.base import ContentFile
 from django.core.serializers.base import DeserializedObject
 from django.db import DataError, IntegrityError, connection, transaction
 from django.db.models import Model
-from django.utils import timezone
+from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table, reserve_primary_keys
 from cluster_portal.base.text.shortening import shorten
-from cluster_portal.desk.models import Note
+from cluster_portal.desk.models import Note, Task
 from cluster_portal.identity.models import LaidOut
 from cluster_portal.pages.moving.checking import check_upload, check_values
 from cluster_portal.pages.moving.file import DAMAGED, FILE_NAME, TrialFile, open_temporary_file, uploads_of
 from cluster_portal.pages.moving.tables import MOVING
-from members.models import Member, Tag, TagName, Transfer, User
+from members.models import Member, MembershipStep, Tag, TagName, Transfer, User
 from members.vocabulary.loading import add_new_default_terms, marking_history_as_loaded
 from news.models import Post
 
@@ -34,17 +34,18 @@ def refuse_unless_empty() -> None:
         raise ValidationError(_("This portal has already been set up. Only an empty one can take a trial’s file."))
 
 
-def load(file: TrialFile, by: User) -> None:
-    """Save all records and email nobody, or raise ValidationError and save nothing. The notes get `by` as author."""
+def load(file: TrialFile, by: User) -> str:
+    """Save all records in the name of `by` and say what has arrived, or raise ValidationError and save nothing."""
     # The uploads are checked before the lock is taken, and wait on the disk.
     with open_temporary_file() as temporary, ZipFile(temporary, "w") as checked_uploads:
         try:
             for record in file.records:
                 _check_record(record, file, checked_uploads)
-                _adapt_to_server(record, by)
             _save_records(file.records, checked_uploads, by)
         except (DataError, IntegrityError, TypeError, ValueError) as error:
             raise ValidationError(DAMAGED) from error
+    counts = {"members": Member.objects.count(), "posts": Post.objects.count()}
+    return _("Members moved: %(members)d. Posts and pages moved: %(posts)d.") % counts
 
 
 def _check_record(record: Model, file: TrialFile, checked_uploads: ZipFile) -> None:
@@ -66,16 +67,25 @@ def _adapt_to_server(record: Model, by: User) -> None:
     if isinstance(record, Note):
         record.content_type = ContentType.objects.get_for_model(Member)
         record.author = by
-    elif isinstance(record, Post) and arrives_as_draft(record):
+    elif isinstance(record, MembershipStep) and (record.reason or record.kind not in record.WITH_REASON):
+        record.by = by
+    elif isinstance(record, Post) and must_be_published_again(record):
         record.status = Post.Status.DRAFT
-    elif isinstance(record, Post):
+        with translation.override(by.language):
+            text = _("Check and publish “%(title)s”, which has moved as a draft.") % {"title": record.title}
+        Task.objects.create(text=text, due_on=timezone.localdate(), assignee=by)
+    elif isinstance(record, Post) and not record.is_hidden:
         record.is_mailed = False
         record.mailed_at = timezone.now()
 
 
-def arrives_as_draft(post: Post) -> bool:
-    """Return whether members have yet to hear of the post, so that it must be published on the server."""
-    return post.is_hidden or post.kind.is_inviting
+def must_be_published_again(post: Post) -> bool:
+    """Return whether members have yet to hear of the post. It may have been cancelled or closed only in play."""
+    if post.status == Post.Status.DRAFT:
+        return False
+    is_coming_event = post.is_event and not post.has_begun
+    is_current_call = post.is_call and post.answer_by is not None and post.answer_by >= timezone.localdate()
+    return post.is_scheduled or is_coming_event or is_current_call
 
 
 @transaction.atomic
@@ -83,11 +93,13 @@ def _save_records(records: list[Model], checked_uploads: ZipFile, by: User) -> N
     lock_table(LaidOut)
     refuse_unless_empty()
     for record in records:
+        _adapt_to_server(record, by)
         for upload in uploads_of(record):
             name = str(upload)
             # An attempt that was killed may have left this file, and the storage would then choose another name.
             upload.storage.delete(upload.field.generate_filename(record, name))
             upload.save(name, ContentFile(checked_uploads.read(name)), save=False)
+    # The desk's log would otherwise have a line for every tag.
     with marking_history_as_loaded():
         for model in MOVING:
             _insert_rows(model, [record for record in records if type(record) is model])

@@ -1,6 +1,6 @@
 """Which tables, rows and fields move. Triggers rebuild their histories and the search."""
 
-from django.db.models import Model, QuerySet
+from django.db.models import F, Model, Q, QuerySet
 
 from applications.models import AdmissionTerms, DecisionRule, FormQuestion, TermsFile
 from cluster_portal.desk.models import Note
@@ -14,6 +14,7 @@ from members.models import (
     FeeClass,
     FeeSettings,
     Member,
+    MemberAddress,
     MemberPhoto,
     MembershipStep,
     Tag,
@@ -42,6 +43,7 @@ MOVING: list[type[Model]] = [
     TagGroup,
     Tag,
     TagName,
+    MemberAddress,
     Member,
     Member.areas.through,
     Billing,
@@ -75,19 +77,23 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
     """Return all that moves. What belongs to a test member or a test post stays behind with it."""
     members = Member.objects.unmerged().exclude(pk__in=test_members)
     staying_members = Member.with_mistakes.exclude(pk__in=members)
-    posts = Post.objects.exclude(pk__in=test_posts).exclude(member__in=staying_members)
+    posts = Post.objects.exclude(pk__in=test_posts).exclude(member__in=test_members)
+    for post in posts:
+        # The post may be about a record that was entered by mistake.
+        if post.member in staying_members:
+            post.member = None
     pictures = picture_names_in(f"{post.body_lt} {post.body_en}" for post in posts)
     tags = Tag.objects.exclude(pk__in=_tags_only_of(staying_members, members))
     in_part: list[QuerySet] = [
         DecisionRule.objects.all()[:1],
-        FormQuestion.asked(),
         tags,
         TagName.objects.filter(tag__in=tags),
+        MemberAddress.objects.filter(member__in=members),
         members,
         Member.areas.through.objects.filter(member__in=members),
         Billing.objects.filter(member__in=members),
         MemberPhoto.objects.filter(member__in=members),
-        MembershipStep.objects.filter(member__in=members),
+        lasting_steps().filter(member__in=members),
         Note.objects.filter(content_type__model="member", object_id__in=members),
         Picture.objects.filter(file__in=pictures),
         posts,
@@ -98,8 +104,16 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
     return [record for rows in tables.values() for record in rows]
 
 
+def lasting_steps() -> QuerySet[MembershipStep]:
+    """Return the admissions and the changes of status, except those that have left an active member as it was."""
+    is_same_membership = Q(joined_on=F("member__joined_on")) | Q(joined_on=None, member__joined_on=None)
+    undone = MembershipStep.objects.filter(is_same_membership, member__status=Member.Status.ACTIVE)
+    is_lasting_change = Q(kind__in=MembershipStep.OF_STATUS) & ~Q(pk__in=undone)
+    return MembershipStep.objects.filter(Q(kind=MembershipStep.Kind.ADMIT) | is_lasting_change)
+
+
 def _tags_only_of(staying: QuerySet[Member], moving: QuerySet[Member]) -> QuerySet[Tag]:
-    """Return the tags that only the staying members use, except those of the vocabulary."""
+    """Return the tags that only the staying members use, unless they were loaded or placed by hand."""
     names = _offers_and_needs(staying) - _offers_and_needs(moving)
     loaded = LaidOut.objects.filter(table=TERMS).values("record")
     return Tag.objects.filter(name_lt__in=names, is_placed_by_hand=False).exclude(pk__in=loaded)

@@ -11,7 +11,7 @@ from django.utils import translation
 from cluster_portal.operations.command import ServerCommand, check_readable
 from cluster_portal.pages.moving.file import BYTES_MAX, TrialFile, moving_uploads
 from cluster_portal.pages.moving.loading import load, refuse_unless_empty
-from members.models import Member, User
+from members.models import User
 
 
 class Command(ServerCommand):
@@ -33,9 +33,7 @@ class Command(ServerCommand):
                 refuse_unless_empty()
                 trial = TrialFile(content)
                 self.stdout.write(f"Checking the pictures and documents: {len(moving_uploads(trial.records))} …")
-                load(trial, coordinator)
+                summary = load(trial, coordinator)
             except ValidationError as refusal:
                 raise CommandError(" ".join(["Nothing was saved.", *refusal.messages])) from refusal
-        self.stdout.write(
-            f"The portal is open, with {Member.objects.count()} members. Delete {file}: it has personal data."
-        )
+        self.stdout.write(f"The portal is open. {summary} Delete {file}: it has personal data.")

@@ -13,7 +13,7 @@ from PIL import Image
 from applications.models import DecisionRule
 from applications.workflow.admission import admit
 from cluster_portal.base.uploads.photos import resize_photo
-from cluster_portal.desk.models import Note
+from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.logo import logo_svg_from_upload
 from cluster_portal.identity.models import Identity
@@ -21,7 +21,7 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.pages.moving import checking
 from cluster_portal.pages.moving.file import uploads_of
 from cluster_portal.pages.moving.tables import MOVING, moving_fields
-from members.models import Member, Tag, Transfer, User
+from members.models import FeeSettings, Member, MembershipStep, Tag, Transfer, User
 from members.vocabulary.loading import add_new_default_terms
 from news.models import Picture, Post
 from news.tasks import posts_to_mail
@@ -78,6 +78,7 @@ def test_every_moving_table_arrives_with_its_keys_times_and_files(moving, superu
         add_new_default_terms()
         add_content()
         fees.fee_settings()
+        Member.objects.filter(slug="duonos-namai").update(slug="naujas")
         cluster = Identity.objects.get()
         cluster.picture, cluster.small_picture = resize_photo(jpeg("blue", (900, 600)))
         cluster.mark = logo_svg_from_upload(encoded(Image.new("RGB", (60, 20), "navy")))
@@ -104,11 +105,13 @@ def test_tests_stay_behind_with_their_posts_pictures_notes_and_own_tags(moving, 
         add_content()
         factories.member("Tikras", offers=["bendra"])
         test = factories.member("Bandymas", offers=["bendra", "asdf"])
-        factories.member("Klaida", status="mistake", seeks=["qwerty"])
+        mistake = factories.member("Klaida", status="mistake", seeks=["qwerty"])
+        Post.objects.filter(slug="stendas").update(member=mistake)
+        factories.member("Dvynys", status="merged", merged_into=test)
         Note.objects.create(record=test, text="Netikra", author=superuser)
         Post.objects.create(slug="apie-bandyma", title_lt="Bandymas", body_lt="Tekstas", member=test)
         ticks |= {"members": test.pk, "posts": Post.objects.get(slug="paroda").pk}
-    assert not Member.with_mistakes.filter(name__in=["Bandymas", "Klaida"])
+    assert not Member.with_mistakes.filter(name__in=["Bandymas", "Klaida", "Dvynys"])
     assert {post.slug for post in Post.objects.all()} == {"istatai", "stendas"}
     assert list(Tag.meant_by(["bendra", "asdf", "qwerty"])) == ["bendra"]
     assert Note.objects.count() == 1
@@ -118,23 +121,43 @@ def test_tests_stay_behind_with_their_posts_pictures_notes_and_own_tags(moving, 
 def test_what_members_have_yet_to_hear_of_arrives_as_a_draft(moving, client):
     now = timezone.now()
     with moving():
-        factories.event("bus", mailed_at=now)
+        factories.event("bus", mailed_at=now, cancelled_at=now)
         factories.event("buvo", title_lt="Praėjęs", starts_at=now - timedelta(days=1), members_only=True)
         factories.call("ieskome")
         Post.objects.create(slug="rytoj", title_lt="Rytoj", status="published", published_at=now + timedelta(days=1))
-        assert "paskelbti iš naujo Rytoj; Stendas; Mokymai Pažymėkite" in words_of(client.get(PAGE))
+        assert "paskelbti iš naujo Rytoj; Stendas; Mokymai Jei" in words_of(client.get(PAGE))
     assert {post.slug for post in Post.objects.filter(status="draft", mailed_at=None)} == {"bus", "ieskome", "rytoj"}
     assert Post.objects.get(slug="buvo").status == "members"
+    assert Task.objects.count() == 3
+
+
+def test_a_suspension_or_a_departure_that_was_undone_leaves_no_trace(moving, superuser):
+    today = timezone.localdate()
+    with moving():
+        for name, status, joined_on, kinds in (
+            ("lifted", "active", None, ["suspend", "return", "found", "end-founding"]),
+            ("undone", "active", None, ["end", "readmit"]),
+            ("readmitted", "active", today, ["end", "readmit"]),
+            ("suspended", "suspended", None, ["suspend"]),
+        ):
+            member = factories.member(name, status=status, joined_on=joined_on)
+            for kind in kinds:
+                member.steps.create(kind=kind, day=today, reason="Bandau")
+    steps = MembershipStep.objects.order_by("pk").values_list("member__name", "kind")
+    assert list(steps) == [("readmitted", "end"), ("readmitted", "readmit"), ("suspended", "suspend")]
+    assert not steps.exclude(by=superuser)
 
 
 def test_the_body_and_the_rule_in_force_move_and_the_server_keeps_its_own_safeguards(moving, settings):
     with moving():
         settings.ADMITTING_BODY = "council"
-        Identity.objects.update(sender_address="bandymas@example.org", second_factor="offered")
+        Identity.objects.update(sender_address="bandymas@example.org", second_factor="offered", totals_year=2020)
+        fees.fee_settings(statement_until=timezone.localdate())
         DecisionRule.objects.create(voting_days=9)
     cluster = Identity.objects.get()
     assert (cluster.body, cluster.sender_address, cluster.second_factor) == ("council", "", "required")
     assert DecisionRule.objects.get().voting_days == 9
+    assert (cluster.totals_year, FeeSettings.objects.get().statement_until) == (None, None)
 
 
 def test_the_page_ticks_what_an_admission_made_and_shows_what_was_played(desk, coordinator, applicant, founders):
@@ -148,6 +171,14 @@ def test_the_page_ticks_what_an_admission_made_and_shows_what_was_played(desk, c
     assert "Prašymai: 1 Balsavimai: 1 Priskaičiuoti mokesčiai: 1 Mokėjimai: 1 Laiškai" in words
     for part in ("LT12 1000 0111 0100 1000", "Sustojęs (sustabdyta", "Sustojęs mano@example.org"):
         assert part in words
+
+
+def test_the_page_remembers_the_ticks_and_proposes_no_member_that_was_there_before(desk, coordinator, founders):
+    former = factories.member(status="former", company_code=factories.company_code(900_000))
+    admit(factories.approved(factories.person(), coordinator, founders), coordinator)
+    desk.post(PAGE, {"members": founders[0].pk}).getvalue()
+    admit(factories.approved(factories.person(), coordinator, founders, company_code=former.company_code), coordinator)
+    assert [field.value() for field in desk.get(PAGE).context["form"]] == [[founders[0].pk], [former.posts.get().pk]]
 
 
 def test_the_page_names_the_command_and_the_backup_only_if_they_apply(desk, founders, settings, monkeypatch):

@@ -14,7 +14,7 @@ STAYING = {
     "desk": "SavedFilter Snooze Task",
     "mail": "BadAddress Content Content_files MailFile OutgoingMail Pace Stoppage Subscription",
     "members": """AccountChange BankEntry Certificate County Departure DismissedEntry ErasureRequest Fee LogIn Mailing
-        Mailing_files Mailing_members Mailing_missed_members MemberAccessRequest MemberAddress MemberInvitation
+        Mailing_files Mailing_members Mailing_missed_members MemberAccessRequest MemberInvitation
         Municipality Payment PaymentNotice PublishedTotal ReceivedMessage RecordChange ReplacedPayment Representative
         SearchWord StatementPeriod TagCoverage Transfer UnansweredEntry Upload User User_groups User_user_permissions
         VoterNotice YearlyConfirmation YearlyFigures""",
