@@ -91,7 +91,7 @@ def test_every_moving_table_arrives_with_its_keys_times_and_files(moving, superu
     text = Post.objects.get(slug="paroda").body_lt
     assert "(https://klasteris.example.org/nariai/)" in text
     assert Picture.objects.get().name in text
-    assert client.get(Picture.objects.get().small.url).status_code == 200
+    assert client.get(Picture.objects.get().small.url).getvalue().startswith(b"RIFF")
     assert (Note.objects.get().record.name, Note.objects.get().author) == ("Duonos namai", superuser)
     assert User.objects.get() == superuser
     assert Transfer.objects.get(what="import").rows == 9

@@ -130,7 +130,7 @@ def test_a_changed_byte_is_refused_or_changes_nothing():
 @pytest.mark.parametrize("limit", ["BYTES_MAX", "PART_BYTES_MAX"])
 def test_the_unpacked_size_is_limited(upload, monkeypatch, limit):
     monkeypatch.setattr(file, limit, 10_000)
-    assert "Failas per didelis." in upload(trial_file(uploads={"../pdf": PDF + bytes(10_000)}))
+    assert "Nieko neišsaugota. Failas per didelis." in upload(trial_file(uploads={"../pdf": PDF + bytes(10_000)}))
 
 
 def test_uploads_are_cleaned_and_replace_what_a_killed_attempt_left(upload):
