@@ -15,6 +15,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Ballot
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import submitted_data
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import is_lead_coordinator
@@ -62,7 +63,7 @@ def _proposed_ticks() -> dict[str, set[int]]:
     }
 
 
-class TestsForm(forms.Form):
+class TestsForm(Prompts, forms.Form):
     members = MembersField(
         Member.objects.unmerged().select_related("billing").order_by(_made_by_admission("pk").desc(), "sort_key"),
         label=_("Tick the members that were only tests"),

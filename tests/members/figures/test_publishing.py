@@ -92,9 +92,10 @@ def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
             r"YearlyFigures|yearly_figures|figures_of_year|figures_by_member|calculate_totals", path.read_text()
         )
     }
-    # Each of these deals with one member's own figures.
+    # Each of these deals with one member's own figures, unless it says otherwise.
     assert readers == {
         "cluster_portal/pages/for_members/waiting.py",
+        "cluster_portal/pages/moving/desk.py",  # It only counts the rows that stay in a trial.
         "members/desk/overview.py",
         "members/fees/yearly_amounts.py",
         "members/privacy/member_tables.py",
