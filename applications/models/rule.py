@@ -156,9 +156,10 @@ class DecisionRule(models.Model):
 
     @property
     def is_meeting_of_admitting_body(self) -> bool:
-        """Return whether both names of the body that meets contain the proposed ones, as „Klasterio taryba“ does."""
+        """Return whether the admitting body itself meets. „Klasterio taryba“ is the council; „Mokslo taryba“ is not."""
         names = MEETING_NAMES[identity().body]
-        return all(name.casefold() in getattr(self, field).casefold() for field, name in names.items())
+        lithuanian = self.body_lt.casefold().removeprefix("klasterio ").removeprefix("asociacijos ")
+        return lithuanian == names["body_lt"].casefold() and names["body_en"].casefold() in self.body_en.casefold()
 
     @property
     def who_decides(self) -> str:

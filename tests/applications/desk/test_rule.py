@@ -81,6 +81,7 @@ def test_the_name_of_the_body_that_meets_follows_the_choice_until_she_names_anot
         ({"admitting_body": "board", "way": "meetings"}, ("Valdyba", "Board"), False),
         ({"admitting_body": "council"}, ("Taryba", "Council"), False),
         ({"body_lt": "Klasterio taryba"}, ("Klasterio taryba", "Council"), False),
+        ({"body_lt": "Stebėtojų taryba"}, ("Stebėtojų taryba", "Council"), True),
         ({"body_lt": "Susirinkimas"}, ("Susirinkimas", "Council"), True),
         ({"admitting_body": "board"}, ("Susirinkimas", "Council"), True),
         (GENERAL_MEETING, ("Susirinkimas", "General meeting"), True),
