@@ -134,9 +134,8 @@ def _describe_move() -> dict[str, object]:
         _("Tasks"): Task.objects.count(),
         _("Scheduled departures"): Departure.objects.waiting().count(),
     }
-    has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(
-        steps__in=lasting_steps().filter(kind=MembershipStep.Kind.END)
-    )
+    endings = lasting_steps().filter(kind=MembershipStep.Kind.END)
+    has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(steps__in=endings)
     return {
         "staying": {label: count for label, count in staying.items() if count},
         "fee_settings": FeeSettings.current(),

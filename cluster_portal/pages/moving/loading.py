@@ -35,7 +35,7 @@ def refuse_unless_empty() -> None:
 
 
 def load(file: TrialFile, by: User) -> str:
-    """Save all records in the name of `by` and say what has arrived, or raise ValidationError and save nothing."""
+    """Save all records with `by` as their author and return a summary, or raise ValidationError and save nothing."""
     # The uploads are checked before the lock is taken, and wait on the disk.
     with open_temporary_file() as temporary, ZipFile(temporary, "w") as checked_uploads:
         try:
@@ -68,6 +68,7 @@ def _adapt_to_server(record: Model, by: User) -> None:
         record.content_type = ContentType.objects.get_for_model(Member)
         record.author = by
     elif isinstance(record, MembershipStep) and (record.reason or record.kind not in record.WITH_REASON):
+        # A constraint forbids an author on a step that lacks its reason.
         record.by = by
     elif isinstance(record, Post) and must_be_published_again(record):
         record.status = Post.Status.DRAFT

@@ -77,7 +77,7 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
     """Return all that moves. What belongs to a test member or a test post stays behind with it."""
     members = Member.objects.unmerged().exclude(pk__in=test_members)
     staying_members = Member.with_mistakes.exclude(pk__in=members)
-    posts = Post.objects.exclude(pk__in=test_posts).exclude(member__in=test_members)
+    posts = Post.objects.exclude(pk__in=test_posts).exclude(member__in=test_members).select_related("member")
     for post in posts:
         # The post may be about a record that was entered by mistake.
         if post.member in staying_members:
@@ -113,7 +113,7 @@ def lasting_steps() -> QuerySet[MembershipStep]:
 
 
 def _tags_only_of(staying: QuerySet[Member], moving: QuerySet[Member]) -> QuerySet[Tag]:
-    """Return the tags that only the staying members use, unless they were loaded or placed by hand."""
+    """Return the tags that only the staying members use, except the vocabulary's and those placed at the desk."""
     names = _offers_and_needs(staying) - _offers_and_needs(moving)
     loaded = LaidOut.objects.filter(table=TERMS).values("record")
     return Tag.objects.filter(name_lt__in=names, is_placed_by_hand=False).exclude(pk__in=loaded)
