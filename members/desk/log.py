@@ -186,6 +186,7 @@ TRAILS = [
         table=Departure,
         about=ABOUT_MEMBER,
         describe=_make_message_describer(_("Announced that it leaves: %(about)s"), about=str),
+        only=Q(is_by_letter=False),
     ),
     _define_action_trail(
         action="confirmed",

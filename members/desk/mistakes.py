@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.steps import Preview
 from members.certificates import revoke_certificate
+from members.desk.steps.base import NOT_TOLD
 from members.fees import register_corrections
 from members.fees.desk.membership import TouchesFees
 from members.models import Departure, Member, MembershipStep, RecordChange, User
@@ -80,6 +81,7 @@ class EnteredByMistake(TouchesFees):
             sentences += effects(member)
         if self.shows_fees:
             sentences += register_corrections.describe_waiving(member)
+        sentences.append(str(NOT_TOLD))
         sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
         return Preview(sentences)
 

@@ -127,6 +127,8 @@ class Departure(MemberRequest):
 
     day = models.DateField()
     reason = LineField(max_length=500)
+    # Staff enter and confirm a notice by letter in one step, so its `asked_by` is no representative.
+    is_by_letter = models.BooleanField(default=False, db_default=False)
     confirmed_day = models.DateField(null=True)
     confirmed_reason = LineField(max_length=500, blank=True, db_default="")
     confirmed_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, related_name="+")

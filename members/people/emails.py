@@ -1,6 +1,7 @@
 """The emails about members and accounts. Each function chooses the recipients of one email and queues it."""
 
 from collections.abc import Callable, Iterable
+from datetime import timedelta
 from typing import Any
 from uuid import uuid4
 
@@ -13,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.base.text.bilingual import current_language
-from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
+from cluster_portal.desk.permissions import Account, DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import LETTER, BadAddress, OutgoingMail
@@ -132,38 +133,53 @@ def email_departure_notice(announced: Departure) -> None:
         )
 
 
-def email_membership_changed(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
-    """Email a member's representatives that its membership is suspended, ended or restored, from when and why.
+def email_departure_cancelled(member: Member, by: Account, put: Callable[..., None] = queue_mails) -> None:
+    """Email a member that one of the staff has cancelled its departure."""
+    editors, others = _editors_and_other_recipients(member)
+    topic = organisation_topic(member)
+    context = {"member": member, "by": by}
+    queue_notification(
+        "members/emails/departure_taken_back", editors + others, context, topic=topic, series=topic, put=put
+    )
 
-    If it has none, its listed address is told of an ending or a readmission. Pass a `MailPreview` as `put` to render
-    the emails without queuing them.
+
+def email_membership_changed(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
+    """Email a member that its membership is suspended, ended or restored, from when and why.
+
+    Pass a `MailPreview` as `put` to render the emails without queuing them.
     """
-    editors, voters = _split_editors_and_voters(step.member)
+    editors, others = _editors_and_other_recipients(step.member)
     template = f"members/emails/membership_{step.kind}"
     if step.ending == MembershipStep.Ending.EXCLUDED:
         template = "members/emails/membership_excluded"
     elif step.kind == MembershipStep.Kind.END and step.day > timezone.localdate():
         template = "members/emails/membership_ending"
-    others = users_as_recipients(voters)
-    if not editors and not voters and step.kind in (MembershipStep.Kind.END, MembershipStep.Kind.READMIT):
-        others = _listed_recipients(step.member)
-    for recipients in (users_as_recipients(editors), others):
+    for recipients in (editors, others):
         put(
             key=f"member:{step.member_id}:step:{step.made_at.isoformat()}",
             recipients=recipients,
             template=template,
-            context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": recipients is others},
+            context={
+                "member": step.member,
+                "day": step.day,
+                "last_day": step.day - timedelta(days=1),
+                "reason": step.reason,
+                "is_closed": recipients is others,
+            },
             topic=organisation_topic(step.member),
             series=organisation_topic(step.member),
             kind="step",
         )
 
 
-def _listed_recipients(member: Member) -> list[Recipient]:
-    address = listed_access_address(member)
-    if not address:
-        return []
-    return [address_as_recipient(member, address)]
+def _editors_and_other_recipients(member: Member) -> tuple[list[Recipient], list[Recipient]]:
+    """Return who hears about the membership. The listed address stands in if the member has no representatives."""
+    editors, voters = _split_editors_and_voters(member)
+    if editors or voters:
+        return users_as_recipients(editors), users_as_recipients(voters)
+    if address := listed_access_address(member):
+        return [], [address_as_recipient(member, address)]
+    return [], []
 
 
 def email_account_created(user: User, represents: Member | None = None) -> None:

@@ -187,6 +187,7 @@ CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"),
 REASON = text_placeholder("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
 PAGE = main_link_placeholder(_("link: the member’s page"), view_path_getter("members:detail", "member.slug"))
 DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
+LAST_DAY = text_placeholder("last_day", _("the last day of membership"), _("13 May 2027"), "last_day")
 REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
 MESSAGE_AUTHOR = (
     Placeholder(
@@ -460,6 +461,7 @@ KINDS = [
         DAY,
         REASON,
         CONTACTS,
+        reason=ABOUT_MEMBERSHIP,
     ),
     define_email_kind(
         "members/emails/membership_return",
@@ -467,6 +469,7 @@ KINDS = [
         MEMBER,
         DAY,
         PAGE,
+        reason=ABOUT_MEMBERSHIP,
     ),
     define_email_kind(
         "members/emails/membership_end",
@@ -491,7 +494,9 @@ KINDS = [
         _("To a member’s representatives: the day on which the membership will end"),
         MEMBER,
         DAY,
+        LAST_DAY,
         REASON,
+        CONTACTS,
         MY_ORGANISATION,
         reason=ABOUT_MEMBERSHIP,
     ),

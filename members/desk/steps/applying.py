@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import StepRefused
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access, emails
@@ -33,7 +34,7 @@ def apply_membership_step(
     """Apply and record a change of membership, such as `Suspension`, from `day` (today by default).
 
     If `tells` is true, the member is told in an email. A change of a founder's status is always announced to
-    the founders' voters. If the member has given notice to leave, `day` may be in the future. The notice is then only
+    the founders' voters. If the member leaves of its own accord, `day` may be in the future. Its notice is then only
     confirmed, and `end_due_memberships` ends the membership on that day.
 
     `ending` is a `MembershipStep.Ending`, or empty if it is not known how the membership ends.
@@ -47,7 +48,7 @@ def apply_membership_step(
         # The whole table is locked because only one member may be the coordinator.
         lock_table(Member)
         locked = Member.objects.select_for_update().get(pk=member.pk)
-        refusal = step_class.obstacle(locked) or describe_invalid_step_date(locked, kind, day)
+        refusal = step_class.obstacle(locked) or describe_invalid_step_date(locked, kind, day, ending)
         if refusal:
             raise StepRefused(refusal)
         if undone := _steps_to_void(locked, kind, day):
@@ -57,7 +58,11 @@ def apply_membership_step(
             member=locked, kind=kind, ending=ending, day=day, reason=reason, joined_on=locked.joined_on, by=by
         )
         departure = pending_departure(locked, kind)
-        if departure and day > timezone.localdate():
+        if day > timezone.localdate():
+            if departure is None:
+                departure = Departure(
+                    member=locked, day=day, reason=reason, asked_by=require_not_none(by), is_by_letter=True
+                )
             departure.confirmed_day = day
             departure.confirmed_reason = reason
             departure.confirmed_by = by
@@ -89,17 +94,17 @@ def pending_departure(member: Member, kind: str) -> Departure | None:
     return Departure.waiting_of(member)
 
 
-def describe_invalid_step_date(member: Member, kind: str, day: date) -> str:
+def describe_invalid_step_date(member: Member, kind: str, day: date, ending: str = "") -> str:
     """Return why the change of membership `kind` cannot take effect on `day`, or an empty string if it can."""
     today = timezone.localdate()
-    if pending_departure(member, kind):
+    if ending == MembershipStep.Ending.EXCLUDED and day > today:
+        # The member could call it off, as it can a notice of its own.
+        return _("A member cannot be excluded in advance. Choose today or an earlier day.")
+    if ending == MembershipStep.Ending.LEFT or pending_departure(member, kind):
         if day > today + Departure.AHEAD:
             return _("Choose a day no later than a year from now.")
     elif kind == Kind.END and day > today:
-        return _(
-            "The date is in the future: a membership can be ended in advance only if the member has announced that it"
-            " is leaving."
-        )
+        return _("For a day in the future, choose “The member leaves of its own accord”.")
     elif day > today:
         return _("The date cannot be in the future.")
     if undone := _steps_to_void(member, kind, day):

@@ -109,6 +109,11 @@ class RevokeFounderStatus(FounderStatusStep):
         ]
         return sentences
 
+    def describe_missing_email(self) -> list[str]:
+        if self.record.representatives.filter(role=Representative.Role.VOTER, user__is_active=True).exists():
+            return [_("Its representatives and the voters of all founders get an email about its vote.")]
+        return super().describe_missing_email()
+
     def take(self, by: User) -> str:
         with alerting_on_self_granted_access(by):
             return str(super().take(by))

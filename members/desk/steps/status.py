@@ -6,14 +6,13 @@ from datetime import date
 from typing import Any, ClassVar
 
 from django import forms
-from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview
 from cluster_portal.operations.retention import retention_days_by_rule
-from members.desk.steps.base import MemberStep
+from members.desk.steps.base import MemberStep, describe_last_day
 from members.fees.access import readmission_undone_by
 from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
 from members.models import Member, MembershipStep
@@ -153,6 +152,7 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
     status = Status.FORMER
     title = gettext_lazy("End the membership")
     done = gettext_lazy("The membership has ended.")
+    template = "admin/members/member/end.html"
 
     ending = forms.ChoiceField(
         label=gettext_lazy("How the membership ends"),
@@ -169,29 +169,34 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self["day"].help_text = _("The first day without membership. If the last day is 31 December, enter 1 January.")
         last = MembershipStep.last_effective_status_change(self.record)
         if last and last.kind == Kind.READMIT:
             message = _("To undo a readmission that was a mistake or had a wrong date, enter its date (%(day)s).")
-            self["day"].help_text = message % {"day": short_date(last.day)}
+            self["day"].help_text += " " + message % {"day": short_date(last.day)}
 
     @property
     def chosen_ending(self) -> str:
         """Return whether the member leaves or is excluded, or an empty string. The form need not be valid."""
         return str(self["ending"].value() or "")
 
-    def clean(self) -> dict[str, Any]:
-        """Refuse an exclusion in advance, because the member could call it off by withdrawing its own notice."""
-        cleaned = super().clean()
-        if self.chosen_ending == Ending.EXCLUDED and "day" in cleaned and cleaned["day"] > timezone.localdate():
-            self.add_error("day", _("A member cannot be excluded in advance. Choose today or an earlier day."))
-        return cleaned
-
     def preview(self) -> Preview:
         preview = super().preview()
-        if self.letters:
-            return preview
-        warning = _("The portal has nobody to email about the end of this membership. Tell the member yourself.")
-        return replace(preview, sentences=[*preview.sentences, warning])
+        opening = []
+        if self.announced and not self.announced.is_by_letter:
+            details = {
+                "person": self.announced.asked_by,
+                "day": short_date(self.announced.day),
+                "reason": self.announced.reason,
+            }
+            opening.append(_("%(person)s has announced that the member leaves from %(day)s: %(reason)s") % details)
+        if not readmission_undone_by(self.record.pk, self.entered_day_or_today):
+            opening.append(describe_last_day(self.entered_day_or_today))
+        future_note = _(
+            "If the day is in the future, the member keeps its rights until then, and you or its main representatives"
+            " can cancel the departure."
+        )
+        return replace(preview, sentences=[*opening, future_note, *preview.sentences])
 
 
 class Readmission(ChargesReadmissionFees, StatusStep):

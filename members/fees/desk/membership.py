@@ -194,6 +194,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
         if overpaid := self._overpayment_to_mention():
             message = _("It has overpaid %(amount)s. If you return the money, record the refund on the fee’s page.")
             sentences.append(message % {"amount": euros(overpaid)})
+        sentences += self._describe_missing_fee()
         if self.shows_fees:
             sentences += open_question_warnings(self.record.pk)
         last = MembershipStep.last_effective_status_change(self.record)
@@ -203,6 +204,20 @@ class AsksAboutFeesOnLeaving(DatedStep):
                 message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
                 sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences, letters=[*preview.letters, *self._debt_letters()])
+
+    def _describe_missing_fee(self) -> list[str]:
+        """Warn if the last year of membership has no fee, because “Calculate the fees” skips former members."""
+        day = self.entered_day_or_today
+        year = access.last_day_of_membership(day).year
+        if not self.shows_fees or access.readmission_undone_by(self.record.pk, day):
+            return []
+        if self.record.fees.filter(year=year, kind=Fee.Reason.YEARLY).exists():
+            return []
+        message = _(
+            "The member has no fee for %(year)s, its last year. To charge one, open Members → Fees → More → Add a fee"
+            " or an earlier debt."
+        )
+        return [message % {"year": year}]
 
     def _overpayment_to_mention(self) -> Decimal:
         """Return what the member has overpaid, or zero if the user may not see it or the answers already state it."""
@@ -231,14 +246,15 @@ class AsksAboutFeesOnLeaving(DatedStep):
 
         Without an answer, the one that was stored earlier holds.
         """
-        message = super().take(by)
+        # The page may have been shown for a day of another year, so the message repeats the warning.
+        message = " ".join([str(super().take(by)), *self._describe_missing_fee()])
         day = self.cleaned_data["day"]
         choice = self.cleaned_data.get("open_fees")
-        if self.announced and day > timezone.localdate():
+        if departure := Departure.waiting_of(self.record):
             if choice:
-                access.store_departure_fee_choice(self.announced, self.open_fees, choice)
+                access.store_departure_fee_choice(departure, self.open_fees, choice)
             elif self.shows_fees and not self.open_fees:
-                access.store_departure_fee_choice(self.announced, [], OnLeaving.KEEP)
+                access.store_departure_fee_choice(departure, [], OnLeaving.KEEP)
             access.update_notices_for_departure(self.record, by)
             if choice and self._new_amounts_for_choice(choice):
                 return f"{message} " + _("The fees change on that day.")

@@ -90,7 +90,7 @@ def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on
     announce(client, people[0], days=30)
     OutgoingMail.objects.all().delete()
     day = timezone.localdate() + timedelta(days=60)
-    assert f"Patvirtinta: {day} narystė baigsis." in confirm(client, coordinator, member, day)
+    assert f"nuo {day} organizacija nebelaikoma nare." in confirm(client, coordinator, member, day)
     emails = list(OutgoingMail.objects.values_list("to", "subject"))
     assert sorted(emails) == [(person.email, "Patvirtinta: „Alfa“ išstoja iš klasterio") for person in people]
     start = client.get(reverse("admin:index"))
@@ -146,10 +146,7 @@ def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
     signed(client, people[0]).post(STAY)
     refused = signed(client, coordinator).post(step, opened)
     assert refused.context["step"].errors == {
-        "__all__": [
-            "Kol šis puslapis buvo atvertas, nario atstovai pranešimą atšaukė: narys lieka klasteryje. Narystė"
-            " nenutraukta."
-        ]
+        "__all__": ["Kol šis puslapis buvo atvertas, pranešimas apie išstojimą buvo atšauktas. Narystė nenutraukta."]
     }
     assert (Member.objects.get().status, MembershipStep.objects.count()) == ("active", 0)
     announce(client, people[0], days=60)  # This notice differs from the one that the coordinator's page showed.

@@ -89,7 +89,7 @@ def test_a_removed_person_is_not_told_as_the_contact(take, alfa):
 
 
 @pytest.mark.slow
-def test_only_a_notice_preselects_leaving_and_ends_a_membership_in_advance(client, take, alfa, applicant):
+def test_a_notice_preselects_leaving_and_allows_no_exclusion_in_advance(client, take, alfa, applicant):
     url = reverse("admin:members_member_end", args=[alfa.pk])
     assert client.get(url).context["step"]["ending"].value() is None
     ahead = localdate() + timedelta(days=9)
@@ -116,3 +116,28 @@ def test_an_ending_may_be_dated_before_one_that_was_undone(take):
     take()
     take("readmit")
     assert take(day="2024-02-01").context["ending"].day == date(2024, 2, 1)
+
+
+def test_a_contact_person_is_told_of_a_suspension_and_its_end(take):
+    take("suspend")
+    take("return")
+    assert list(OutgoingMail.objects.order_by("pk").values_list("to", "subject")) == [
+        ("ona@example.org", "Narystė sustabdyta: „Alfa“"),
+        ("ona@example.org", "Narystė atnaujinta: „Alfa“"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("path", "facts", "words"),
+    [
+        ("step/suspend", {}, "Praneškite nariui patys"),
+        ("step/return", {"status": "suspended"}, "Praneškite nariui patys"),
+        ("step/readmit", {"status": "former"}, "Praneškite nariui patys"),
+        ("step/found", {}, "apie šį veiksmą negaus"),
+        ("step/end-founding", {"is_founder": True}, "apie šį veiksmą negaus"),
+        ("mistake", {}, "apie šį veiksmą negaus"),
+    ],
+)
+def test_a_step_that_tells_nobody_says_so(desk, path, facts, words):
+    member = factories.member(**facts)
+    assert words in markup(desk.get(f"/admin/members/member/{member.pk}/{path}/"))

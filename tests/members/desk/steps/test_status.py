@@ -76,7 +76,7 @@ def test_the_return_promises_editing_only_to_those_who_could_not_edit(desk, alfa
 
 def test_a_day_that_cannot_be_is_refused_in_words_and_what_was_typed_stays(desk, alfa):
     tomorrow = timezone.localdate() + timedelta(days=1)
-    for day, refusal in (("2021-02-28", "Narys įstojo 2021-03-01"), (tomorrow, "Ši data dar ateityje")):
+    for day, refusal in (("2021-02-28", "Narys įstojo 2021-03-01"), (tomorrow, "Norėdami nurodyti būsimą dieną")):
         answer = desk.post(step(alfa, "end"), {"day": day, "reason": "Paprašė."}).content.decode()
         assert refusal in answer
         assert 'value="Paprašė."' in answer
