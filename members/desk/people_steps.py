@@ -9,7 +9,7 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.steps import Preview, Step
-from members.desk.contacts import Contact
+from members.desk.contacts import Contact, contacts_of
 from members.desk.person_fields import email_field, name_field, phone_field
 from members.models import Member, Representative, User
 from members.people.change_preview import describe_change
@@ -47,6 +47,8 @@ class PeopleStep(Step[Member]):
         super().__init__(*args, record=record, **kwargs)
         self.change = PeopleChange(record, by)
         self.sentences: list[str] = []
+        # The account that has the entered address, if that is why it was refused. The page then shows the way on.
+        self.predecessor: User | None = None
         labels = dict(ROLE_LABELS)
         if record.status == Member.Status.FORMER:
             labels = {CONTACT: labels[CONTACT]}
@@ -103,7 +105,7 @@ class PeopleStep(Step[Member]):
 
     def give_roles(self, person: EnteredPerson, roles: set[str]) -> None:
         """Plan these roles for the person, in addition to those that they have."""
-        _refuse_other_persons_account(person, roles)
+        self.refuse_other_persons_account(person, roles)
         present = self.change.present_roles(person)
         if Role.VOTER in roles - present:
             person.validate_as_voter(self.record)
@@ -114,12 +116,19 @@ class PeopleStep(Step[Member]):
         if CONTACT in roles and not stays_contact:
             self.change.contact = person
 
+    def refuse_other_persons_account(self, person: EnteredPerson, roles: set[str]) -> None:
+        """Raise ValidationError if a role would go to the account of another reader of the person's mailbox."""
+        if roles - {CONTACT} and person.account and names_somebody_else(person.name, person.account):
+            self.predecessor = person.account
+            message = gettext(
+                "%(name)s has an account with this address. Another person needs an account of their own."
+            )
+            raise ValidationError(message % {"name": person.account.get_full_name()})
 
-def _refuse_other_persons_account(person: EnteredPerson, roles: set[str]) -> None:
-    """Raise ValidationError if a role would go to the account of another reader of the person's mailbox."""
-    if roles - {CONTACT} and person.account and names_somebody_else(person.name, person.account):
-        message = gettext("%(name)s has an account with this address. Another person needs an address of their own.")
-        raise ValidationError(message % {"name": person.account.get_full_name()})
+    @property
+    def listed_predecessor(self) -> Contact | None:
+        """The entry of `predecessor` among the member's people, until "Has left" removes it."""
+        return next((listed for listed in contacts_of(self.record) if listed.account == self.predecessor), None)
 
 
 def _describe_contact_without_access() -> str:
@@ -177,7 +186,7 @@ class ChangeRole(ListedPersonStep):
     def plan(self, roles: set[str]) -> None:
         """Plan the ticked roles. A contact person without a role may have an account already."""
         person = EnteredPerson.find(self.person.email, self.person.name, self.person.phone)
-        _refuse_other_persons_account(person, roles)
+        self.refuse_other_persons_account(person, roles)
         present = self.change.present_roles(person)
         if present and roles == {CONTACT}:
             raise ValidationError(_describe_contact_without_access())
@@ -227,7 +236,11 @@ class PersonHasLeft(ListedPersonStep):
         # A shared mailbox can pass to the successor, but an account cannot: its holder could still log in.
         has_same_account = successor.account and successor.email == self.person.email
         if has_same_account or successor.email in self.change.removed_addresses():
-            message = gettext("The person who has left has an account with this address. Enter another address.")
+            self.predecessor = self.person.account or successor.account
+            message = gettext(
+                "The person who has left has an account with this address. Follow the steps above, or enter another"
+                " address."
+            )
             raise ValidationError({"email": message})
         self.give_roles(successor, roles)
         contact = contact_person_of(self.record)

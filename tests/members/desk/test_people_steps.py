@@ -489,3 +489,22 @@ def test_a_notice_to_an_earlier_billing_email_becomes_a_task(desk, alfa, coordin
     url = reverse("admin:fees-billing", args=[alfa.pk])
     assert desk.post(url, {**filled_in(desk.get(url), "seen"), "email": address}).status_code == 302
     assert Task.objects.count() == tasks
+
+
+@pytest.mark.slow
+def test_the_refusals_links_give_the_heir_of_a_mailbox_a_new_account(desk, alfa):
+    predecessor = represent(alfa, "owner", "voter")
+    successor = {"name": "Jonas Jonaitis", "email": ONA, "roles": ["contact", "owner", "voter"]}
+
+    def links_in_refusal(url: str) -> list[str]:
+        return html.fromstring(preview(desk, url, **successor).text).xpath("//section/ol//a/@href")
+
+    has_left, erase, add = links_in_refusal(step_url(alfa, "person_left"))
+    confirm(desk, has_left, preview(desk, has_left))
+    assert links_in_refusal(add) == [erase, add]
+    desk.post(erase)
+    confirm(desk, add, preview(desk, add, **successor), **successor)
+
+    assert roles_in(alfa) == {(ONA, "owner"), (ONA, "voter")}
+    assert User.objects.get(email=ONA) != predecessor
+    assert list(members_represented_by(ONA)) == [alfa]
