@@ -4,8 +4,9 @@ Typst typesets the PDF files from the layouts in `templates/reports/`.
 """
 
 import json
+from collections.abc import Sequence
 from dataclasses import asdict
-from datetime import datetime
+from datetime import date, datetime
 from decimal import Decimal
 from functools import cache
 from io import BytesIO
@@ -59,6 +60,7 @@ def render_report_pdf(report: Report) -> bytes:
         "status": f"{report.status} {report.caveat}".strip(),
         "key_figures": [asdict(figure) for figure in report.key_figures],
         "chapters": chapters,
+        "signature": report.signature,
         "nothing": _("Nothing to show for this year.") if report.is_empty else "",
     }
     introduction = None
@@ -83,7 +85,13 @@ def _serialise_part_for_typst(part: ChapterPart) -> dict[str, object]:
             }
             for row, cells in part.formatted_rows
         ]
-        return {"kind": part.kind, "subject": part.subject, "columns": part.columns, "rows": rows}
+        return {
+            "kind": part.kind,
+            "subject": part.subject,
+            "columns": part.columns,
+            "rows": rows,
+            "has_words": part.has_words,
+        }
     if isinstance(part, BarChart):
         bars = [asdict(bar) for bar in part.bars]
         return {
@@ -154,8 +162,8 @@ def fonts() -> typst.Fonts:
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
-def render_workbook(tables: list[Listing], caveat: str = "") -> bytes:
-    """Render a report as an Excel file with one sheet per table, and the `caveat` below each.
+def render_workbook(tables: list[Listing], caveat: str = "", top_lines: Sequence[str] = ()) -> bytes:
+    """Render a report as an Excel file with one sheet per table, the `top_lines` above each and the `caveat` below.
 
     A row's label links to the admin list of the records that the row counts, if there is one.
     """
@@ -172,11 +180,14 @@ def render_workbook(tables: list[Listing], caveat: str = "") -> bytes:
         if any(row.caveat for row in table.rows):
             headings.append(_("Note"))
             sheet.column_dimensions[get_column_letter(len(headings))].width = 56
+        for line in top_lines:
+            sheet.append(formula_safe_cells(sheet, [line]))
         sheet.append(formula_safe_cells(sheet, headings))
-        for cell in sheet[1]:
+        sheet.freeze_panes = f"B{sheet.max_row + 1}"
+        for cell in sheet[sheet.max_row]:
             cell.font = Font(bold=True)
         for row in table.rows:
-            values = [value if isinstance(value, int | Decimal) else format_value(value) for value in row.values]
+            values = [value if isinstance(value, int | Decimal | date) else format_value(value) for value in row.values]
             if row.caveat:
                 values.append(row.caveat)
             sheet.append(formula_safe_cells(sheet, [row.label, *values]))
@@ -189,8 +200,7 @@ def render_workbook(tables: list[Listing], caveat: str = "") -> bytes:
             sheet.cell(row=sheet.max_row + 2, column=1, value=caveat)
         sheet.column_dimensions["A"].width = 48
         for column in range(2, len(table.columns) + 2):
-            sheet.column_dimensions[get_column_letter(column)].width = 18
-        sheet.freeze_panes = "B2"
+            sheet.column_dimensions[get_column_letter(column)].width = 30 if table.has_words else 18
     # A workbook needs at least one sheet, so the default one stays if there are no tables.
     if tables:
         book.remove(book.worksheets[0])

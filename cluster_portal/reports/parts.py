@@ -1,12 +1,14 @@
 """What a report consists of. The page, the PDF and the workbook are all made from one `Report`."""
 
 from dataclasses import dataclass, field
+from datetime import date
 from decimal import Decimal
 
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros, format_amount
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.tables import FilledTable, ReportRow, Value
@@ -23,6 +25,8 @@ def format_value(value: Value) -> str:
         return euros(value)
     if isinstance(value, int):
         return format_amount(value)
+    if isinstance(value, date):
+        return short_date(value)
     return value
 
 
@@ -57,6 +61,8 @@ class Listing:
     subject: str
     columns: list[str]
     rows: list[ReportRow]
+    # Words are aligned to the left, and numbers to the right.
+    has_words: bool = False
     kind: str = field(default="table", init=False)
 
     @classmethod
@@ -161,6 +167,8 @@ class Report:
     introduction: ReportIntroduction | None = None
     # This says what the records lack. It follows the status, and ends each sheet of the workbook.
     caveat: str = ""
+    # If this is set, the PDF ends with a line for a signature, which has these words below it.
+    signature: str = ""
 
     @property
     def is_empty(self) -> bool:

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.operations.monthly_email import COUNTED
 
 # A decimal is an amount in euros.
-Value = int | Decimal | str | None
+Value = int | Decimal | date | str | None
 INDICATOR = _("Indicator")
 
 

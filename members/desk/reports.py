@@ -87,8 +87,11 @@ def _participating_members_and_total(year: int) -> tuple[list[int], int]:
 
 
 def uncounted_members(year: int) -> QuerySet[Member]:
-    """Return those that may have been members at the year's end, but were entered later without a joining date."""
-    day = _year_end_or_today(year)
+    return uncounted_members_on(_year_end_or_today(year))
+
+
+def uncounted_members_on(day: date) -> QuerySet[Member]:
+    """Return those that may have been members on the day, but were entered later without a joining date."""
     if day == timezone.localdate():
         return Member.objects.none()
     is_member = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])

@@ -91,12 +91,13 @@
   let is-detail(index) = index >= 0 and index < rows.len() and rows.at(index).is_detail
   // A column of long text would otherwise be squeezed beside the labels.
   let has-sentences = rows.any(row => row.cells.any(cell => cell.text.clusters().len() > 30))
-  set text(size: 10pt, number-width: "tabular")
+  set text(size: if part.has_words { 9pt } else { 10pt }, number-width: "tabular")
   set table.cell(breakable: false)
+  let width = if part.has_words { 27mm } else if has-sentences { 1fr } else { 30mm }
   let is-short = rows.len() <= rows-kept-together
   block(above: 10pt, below: 12pt, breakable: not is-short, sticky: is-short and is-sticky, table(
-    columns: (1fr,) + (if has-sentences { 1fr } else { 30mm },) * part.columns.len(),
-    align: (x, _) => if x == 0 { left } else { right },
+    columns: (1fr,) + (width,) * part.columns.len(),
+    align: (x, _) => if x == 0 or part.has_words { left } else { right },
     // The head is row 0, so `y` is the index of the row that follows.
     stroke: (_, y) => (bottom: if y == 0 { rule } else if not is-detail(y) { hairline }),
     inset: (x, y) => (
@@ -141,6 +142,10 @@
       prose(part, following != () and following.first().kind == "table")
     }
   }
-  for note in chapter.notes { par(small(note)) }
+  // A signature must not stand alone on a page.
+  for note in chapter.notes { block(sticky: data.signature != "", par(small(note))) }
 }
 #if data.nothing != "" { block(above: 24pt, data.nothing) }
+#if data.signature != "" {
+  block(above: 16mm, width: 90mm, stroke: (top: rule), inset: (top: 5pt), small(data.signature))
+}

@@ -82,5 +82,9 @@ def report_file(name: str, extension: str, request: HttpRequest, year: int | str
         if name == "year":
             listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
         content = render_workbook(listings, report.caveat)
-    disposition = content_disposition_header(as_attachment=True, filename=f"{report.title}.{extension}")
+    return download_response(content, report.title, extension)
+
+
+def download_response(content: bytes, title: str, extension: str) -> HttpResponse:
+    disposition = content_disposition_header(as_attachment=True, filename=f"{title}.{extension}")
     return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})

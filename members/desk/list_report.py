@@ -1,0 +1,125 @@
+"""The report "List of members", which tells an agency or an auditor who the members were on a given day."""
+
+from datetime import date
+from functools import partial
+
+from django import forms
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.urls import URLPattern, path
+from django.utils import timezone, translation
+from django.utils.formats import date_format
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.site import CoordinatorSite
+from cluster_portal.identity.current import identity
+from cluster_portal.reports.desk.views import FILES, download_response
+from cluster_portal.reports.documents import render_report_pdf, render_workbook
+from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_todays_date
+from cluster_portal.reports.permissions import first_recorded_day
+from cluster_portal.reports.tables import ReportRow
+from members.desk.reports import uncounted_members_on
+from members.models import Member, MembershipStep
+
+Kind = MembershipStep.Kind
+TITLE = gettext_lazy("List of members")
+
+
+def may_see(request: HttpRequest) -> bool:
+    return works_on(request.user, DeskArea.MEMBERS)
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    view = site.admin_view(partial(list_page, site), part_of=desk_admin_for(Member))
+    return [path("reports/members/", view, name="report-members")]
+
+
+class ListForm(Prompts, forms.Form):
+    prompts = {"day": gettext_lazy("Choose the day.")}
+
+    day = forms.DateField(
+        label=gettext_lazy("Day"),
+        validators=[day_until_now],
+        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
+    )
+    language = forms.ChoiceField(label=gettext_lazy("Language of the file"), choices=settings.LANGUAGES)
+
+
+def list_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
+    """Show the list, or send it as a file if the `download` query parameter gives a file extension."""
+    form = ListForm({"day": timezone.localdate(), "language": translation.get_language(), **request.GET.dict()})
+    template = "admin/members/member/list_report.html"
+    if not form.is_valid():
+        return site.show(request, template, TITLE, form=form)
+    day = form.cleaned_data["day"]
+    extension = request.GET.get("download", "")
+    if extension in FILES:
+        with translation.override(form.cleaned_data["language"]):
+            return _download(day, extension)
+    report = list_of_members(day)
+    return site.show(
+        request,
+        template,
+        report.title,
+        form=form,
+        report=report,
+        undated=uncounted_members_on(day).filter(joined_on=None),
+        first_recorded_day=first_recorded_day(),
+    )
+
+
+def _download(day: date, extension: str) -> HttpResponse:
+    report = list_of_members(day)
+    [chapter] = report.chapters
+    if extension == "pdf":
+        content = render_report_pdf(report)
+    else:
+        top_lines = [identity().name, report.title, chapter.title, report.status]
+        content = render_workbook(report.listings(), " ".join(chapter.notes), top_lines)
+    return download_response(content, f"{TITLE} {day}", extension)
+
+
+def list_of_members(day: date) -> Report:
+    members = Member.objects.on(day).select_related("municipality").prefetch_related("steps")
+    rows = [_member_row(member, day) for member in members]
+    columns = [capfirst(label) for label in (_("company code"), _("type of organisation"), _("municipality"))]
+    listing = Listing(str(TITLE), _("Member"), [*columns, _("Member since")], rows, has_words=True)
+    notes = [_("The names and details are those of the day on which the list was prepared.")]
+    if left_out := [member.legal_name or member.name for member in uncounted_members_on(day)]:
+        notes.append(_("Left out because their day of joining is unknown: %(names)s.") % {"names": "; ".join(left_out)})
+    heading = _("Number of members: %(count)s") % {"count": len(rows)}
+    return Report(
+        title=_("List of members on %(day)s") % {"day": date_format(day)},
+        status=fill_in_todays_date(_("Prepared on %(day)s.")),
+        chapters=[Chapter(heading, [listing], notes)],
+        signature=_("Position, name and signature"),
+    )
+
+
+def _member_row(member: Member, day: date) -> ReportRow:
+    joined_on = _start_of_membership(member, day)
+    remark = ""
+    if _was_suspended(member, joined_on or date.min, day):
+        remark = _("Suspended on that day")
+    values = [member.company_code or "–", member.get_kind_display(), str(member.municipality or "–"), joined_on]
+    return ReportRow(member.legal_name or member.name, values, caveat=remark)
+
+
+def _start_of_membership(member: Member, day: date) -> date | None:
+    """Return the first day of the membership that included `day`. The member may have left and returned since."""
+    starts = [step.joined_on for step in member.steps.all() if step.kind == Kind.END and step.day > day]
+    return min((start for start in [*starts, member.joined_on] if start and start <= day), default=None)
+
+
+def _was_suspended(member: Member, joined_on: date, day: date) -> bool:
+    # The latest step comes first. An ending is skipped, because it was either undone or a merged duplicate's.
+    for step in member.steps.all():
+        if step.kind in (Kind.SUSPEND, Kind.RETURN, Kind.READMIT) and joined_on <= step.day <= day:
+            return step.kind == Kind.SUSPEND
+    return False

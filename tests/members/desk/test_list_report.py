@@ -1,0 +1,94 @@
+"""Tests of the report "List of members"."""
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from cluster_portal.identity.current import identity
+from members.desk import reports
+from members.desk.list_report import list_of_members
+from members.desk.steps import apply_step_by_kind
+from tests.support import factories, pdf
+from tests.support.markup import markup
+from tests.support.members.register import remove
+
+pytestmark = pytest.mark.django_db
+URL = "/admin/reports/members/"
+JOINED = date(2021, 3, 1)
+YEAR_END = date(2024, 12, 31)
+
+
+def member_with_history(name: str, *steps: str, **facts):
+    member = factories.member(name, **{"joined_on": JOINED, **facts})
+    for step in steps:
+        kind, day = step.split()
+        apply_step_by_kind(member, kind, day=date.fromisoformat(day))
+    return member
+
+
+@pytest.mark.slow
+def test_the_list_has_that_days_memberships_and_agrees_with_the_yearly_report(desk):
+    member_with_history("Suspended", "suspend 2024-12-31", "return 2025-01-01")
+    member_with_history("Suspended earlier", "suspend 2024-02-01", "return 2024-12-31")
+    member_with_history("Suspended later", "suspend 2025-01-01")
+    member_with_history("Left", "end 2024-12-31")
+    member_with_history("Left later", "suspend 2024-02-01", "end 2025-01-01")
+    member_with_history("Away", "end 2024-05-01", "readmit 2025-05-01")
+    member_with_history("Returned", "suspend 2022-01-01", "end 2023-01-01", "readmit 2024-06-01")
+    member_with_history("Returned later", "end 2025-02-01", "readmit 2025-06-01")
+    member_with_history("Undone", "end 2024-05-01", "readmit 2024-05-01")
+    member_with_history("New", joined_on=date(2025, 1, 1))
+    remove(desk, member_with_history("Mistake", "end 2025-02-01"))
+
+    [listing] = list_of_members(YEAR_END).listings()
+    assert [(row.label, row.values[-1], bool(row.caveat)) for row in listing.rows] == [
+        ("Left later", JOINED, True),
+        ("Returned", date(2024, 6, 1), False),
+        ("Returned later", JOINED, False),
+        ("Suspended", JOINED, True),
+        ("Suspended earlier", JOINED, False),
+        ("Suspended later", JOINED, False),
+        ("Undone", JOINED, False),
+    ]
+    assert reports.figures(2024)[0].values == [len(listing.rows)]
+
+
+@pytest.mark.slow
+def test_the_page_and_both_files_have_the_facts_and_name_no_people(desk):
+    facts = {"company_code": "300000001", "contact_name": "Ona Onaitė", "contact_email": "ona@example.org"}
+    member_with_history("Alfa", "suspend 2024-02-01", legal_name="=Alfa, UAB", **facts)
+    member_with_history("Beta", joined_on=None)
+    query = {"day": YEAR_END, "language": "en"}
+    shown = markup(desk.get(URL, query))
+    printed = pdf.text(desk.get(URL, {**query, "download": "pdf"}).content)
+    sheet = load_workbook(BytesIO(desk.get(URL, {**query, "download": "xlsx"}).content)).worksheets[0]
+    cells = str(list(sheet.values))
+
+    assert "2024 m. gruodžio 31 d. narių sąrašas" in " ".join(shown.split())
+    assert f"<li>{identity().name_lt}</li>" in shown
+    for text in (shown, printed, cells):
+        assert all(fact in text for fact in ("=Alfa, UAB", "300000001", ": Beta."))
+        assert "Onaitė" not in text
+        assert "ona@" not in text
+    for text in (printed, cells):
+        assert "List of members on 31 December 2024" in text
+        assert "Number of members: 1" in text
+        assert "Suspended on that day" in text
+        assert identity().name_en in text
+    assert "signature" in printed
+    assert (sheet["A6"].data_type, sheet["E6"].value.date()) == ("s", JOINED)
+
+
+def test_todays_list_has_a_member_without_a_day_of_joining(desk):
+    member_with_history("Beta", joined_on=None)
+    [listing] = desk.get(URL).context["report"].listings()
+    assert [(row.label, row.values[-1]) for row in listing.rows] == [("Beta", None)]
+
+
+@pytest.mark.parametrize("day", ["", "2024-02-30", "0001-01-01", "9999-12-31"])
+def test_a_day_that_has_not_been_gives_no_list(desk, day):
+    page = desk.get(URL, {"day": day, "download": "pdf"})
+    assert page.context["form"].errors["day"][0] in page.text
+    assert "report" not in page.context
