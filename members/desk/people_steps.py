@@ -47,7 +47,7 @@ class PeopleStep(Step[Member]):
         super().__init__(*args, record=record, **kwargs)
         self.change = PeopleChange(record, by)
         self.sentences: list[str] = []
-        # The account that has the entered address, if that is why it was refused. The page then shows the way on.
+        # The account that has the entered address, if that is why it was refused. The page says how to free it.
         self.predecessor: User | None = None
         labels = dict(ROLE_LABELS)
         if record.status == Member.Status.FORMER:
@@ -118,12 +118,21 @@ class PeopleStep(Step[Member]):
 
     def refuse_other_persons_account(self, person: EnteredPerson, roles: set[str]) -> None:
         """Raise ValidationError if a role would go to the account of another reader of the person's mailbox."""
-        if roles - {CONTACT} and person.account and names_somebody_else(person.name, person.account):
-            self.predecessor = person.account
+        account = person.account
+        if account is None:
+            return
+        has_left = was_removed(person.email, self.record)
+        if (roles - {CONTACT} or has_left) and names_somebody_else(person.name, account):
+            self.predecessor = account
             message = gettext(
                 "%(name)s has an account with this address. Another person needs an account of their own."
             )
-            raise ValidationError(message % {"name": person.account.get_full_name()})
+            raise ValidationError(message % {"name": account.get_full_name()})
+        if has_left and self.cleaned_data.get("name") and not account.get_full_name():
+            self.predecessor = account
+            raise ValidationError(
+                gettext("A former representative has an account with this address. If they are back, enter no name.")
+            )
 
     @property
     def listed_predecessor(self) -> Contact | None:

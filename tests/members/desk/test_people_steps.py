@@ -508,3 +508,14 @@ def test_the_refusals_links_give_the_heir_of_a_mailbox_a_new_account(desk, alfa)
     assert roles_in(alfa) == {(ONA, "owner"), (ONA, "voter")}
     assert User.objects.get(email=ONA) != predecessor
     assert list(members_represented_by(ONA)) == [alfa]
+
+
+@pytest.mark.parametrize(("name", "role"), [("Ona", "contact"), ("", "owner")])
+def test_a_former_representatives_account_does_not_pass_to_a_successor(desk, alfa, name, role):
+    predecessor = factories.person(ONA, first_name=name, last_name="")
+    alfa.representatives.create(user=predecessor, role="owner").delete()
+    factories.member("Beta").representatives.create(user=predecessor, role="editor")
+    page = preview(desk, step_url(alfa, "add_person"), name="Jonas Jonaitis", email=ONA, roles=[role])
+    assert "previewed" not in filled_in(page)
+    assert "This account also acts for “Beta”" in page.text
+    take(desk, alfa, "add_person", email=ONA, roles=["owner"])
