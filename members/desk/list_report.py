@@ -80,7 +80,7 @@ def _download(day: date, extension: str) -> HttpResponse:
     if extension == "pdf":
         content = render_report_pdf(report)
     else:
-        top_lines = [identity().name, report.title, chapter.title, report.status]
+        top_lines = [identity().name, report.title, chapter.title, f"{report.status} {report.caveat}".strip()]
         content = render_workbook(report.listings(), " ".join(chapter.notes), top_lines)
     return download_response(content, f"{TITLE} {day}", extension)
 
@@ -91,13 +91,16 @@ def list_of_members(day: date) -> Report:
     columns = [capfirst(label) for label in (_("company code"), _("type of organisation"), _("municipality"))]
     listing = Listing(str(TITLE), _("Member"), [*columns, _("Member since")], rows, has_words=True)
     notes = [_("The names and details are those of the day on which the list was prepared.")]
+    caveat = ""
     if left_out := [member.legal_name or member.name for member in uncounted_members_on(day)]:
+        caveat = _("Members without a day of joining (%(count)s) are not counted.") % {"count": len(left_out)}
         notes.append(_("Left out because their day of joining is unknown: %(names)s.") % {"names": "; ".join(left_out)})
     heading = _("Number of members: %(count)s") % {"count": len(rows)}
     return Report(
         title=_("List of members on %(day)s") % {"day": date_format(day)},
         status=fill_in_todays_date(_("Prepared on %(day)s.")),
         chapters=[Chapter(heading, [listing], notes)],
+        caveat=caveat,
         signature=_("Position, name and signature"),
     )
 

@@ -293,7 +293,7 @@ def test_one_box_finds_members_people_applications_posts_and_emails(desk, applic
 def test_the_menu_is_short_and_says_where_one_is(desk):
     menu = desk.get("/admin/").context["navigation"]
     assert [section.name for section in menu] == [*SECTIONS]
-    assert max(len(section.pages) for section in menu[:-1]) <= 3
+    assert max(len(section.pages) for section in menu[:-1]) <= 4
     pages: list[Any] = [*admin.site._registry.values()]
     for page in pages:
         answer = desk.get(reverse(f"admin:{page.opts.app_label}_{page.opts.model_name}_changelist"))

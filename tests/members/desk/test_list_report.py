@@ -38,7 +38,7 @@ def test_the_list_has_that_days_memberships_and_agrees_with_the_yearly_report(de
     member_with_history("Away", "end 2024-05-01", "readmit 2025-05-01")
     member_with_history("Returned", "suspend 2022-01-01", "end 2023-01-01", "readmit 2024-06-01")
     member_with_history("Returned later", "end 2025-02-01", "readmit 2025-06-01")
-    member_with_history("Undone", "end 2024-05-01", "readmit 2024-05-01")
+    member_with_history("Undone", "suspend 2024-02-01", "end 2024-05-01", "readmit 2024-05-01")
     member_with_history("New", joined_on=date(2025, 1, 1))
     remove(desk, member_with_history("Mistake", "end 2025-02-01"))
 
@@ -75,6 +75,7 @@ def test_the_page_and_both_files_have_the_facts_and_name_no_people(desk):
     for text in (printed, cells):
         assert "List of members on 31 December 2024" in text
         assert "Number of members: 1" in text
+        assert "(1) are not counted" in text
         assert "Suspended on that day" in text
         assert identity().name_en in text
     assert "signature" in printed
