@@ -36,6 +36,7 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.people.languages import account_languages, address_as_recipient
+from members.people.mail_kinds import ABOUT_MEMBERSHIP
 from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
@@ -137,7 +138,7 @@ def email_departure_cancelled(member: Member, by: Account, put: Callable[..., No
     """Email a member that one of the staff has cancelled its departure."""
     editors, others = _editors_and_other_recipients(member)
     topic = organisation_topic(member)
-    context = {"member": member, "by": by}
+    context = {"member": member, "by": by, "got_because": ABOUT_MEMBERSHIP}
     queue_notification(
         "members/emails/departure_taken_back", editors + others, context, topic=topic, series=topic, put=put
     )

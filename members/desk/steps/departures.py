@@ -66,7 +66,7 @@ class CancelDeparture(Step[Member]):
         return _("There is no departure to cancel.")
 
     def adapt_to(self, user: Account) -> None:
-        """Render the email, which names the user."""
+        """Render the email here, because it names the user. Without a recipient, remove its checkbox."""
         self.emails = MailPreview()
         email_departure_cancelled(self.record, user, put=self.emails)
         if not self.emails.letters:

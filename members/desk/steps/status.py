@@ -6,6 +6,7 @@ from datetime import date
 from typing import Any, ClassVar
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -180,10 +181,24 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         """Return whether the member leaves or is excluded, or an empty string. The form need not be valid."""
         return str(self["ending"].value() or "")
 
+    @property
+    def is_by_letter(self) -> bool:
+        return self.announced is None or self.announced.is_by_letter
+
+    def clean(self) -> dict[str, Any]:
+        """Preview a letter's future day before saving it, because the last day is easily entered instead."""
+        cleaned = super().clean()
+        day = cleaned.get("day")
+        schedules_letter = self.is_by_letter and day and day > timezone.localdate() and "_preview" not in self.data
+        if schedules_letter and self.data.get("previewed") not in (None, str(day)):
+            message = _("Nothing is saved yet. Check the days, and confirm again.")
+            raise forms.ValidationError(f"{describe_last_day(cleaned['day'])} {message}")
+        return cleaned
+
     def preview(self) -> Preview:
         preview = super().preview()
         opening = []
-        if self.announced and not self.announced.is_by_letter:
+        if self.announced and not self.is_by_letter:
             details = {
                 "person": self.announced.asked_by,
                 "day": short_date(self.announced.day),
@@ -192,11 +207,14 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
             opening.append(_("%(person)s has announced that the member leaves from %(day)s: %(reason)s") % details)
         if not readmission_undone_by(self.record.pk, self.entered_day_or_today):
             opening.append(describe_last_day(self.entered_day_or_today))
-        future_note = _(
-            "If the day is in the future, the member keeps its rights until then, and you or its main representatives"
-            " can cancel the departure."
-        )
-        return replace(preview, sentences=[*opening, future_note, *preview.sentences])
+        if self.entered_day_or_today > timezone.localdate():
+            opening.append(
+                _(
+                    "Until then the member keeps its rights, and the departure can be cancelled. The rest happens only"
+                    " when the membership ends, as far as it still applies."
+                )
+            )
+        return replace(preview, sentences=[*opening, *preview.sentences])
 
 
 class Readmission(ChargesReadmissionFees, StatusStep):

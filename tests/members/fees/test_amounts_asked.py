@@ -535,14 +535,16 @@ def test_what_a_merged_duplicate_has_paid_for_the_year_stays_paid(desk, member, 
     assert ledger.balance(member) == 0
 
 
-@pytest.mark.parametrize("is_withdrawn", [False, True])
-def test_an_amount_that_changed_on_hold_gets_its_notice_when_the_hold_ends(desk, member, travel, is_withdrawn):
+@pytest.mark.parametrize("way", ["withdrawn", "cancelled", "kept"])
+def test_an_amount_that_changed_on_hold_gets_its_notice_when_the_hold_ends(desk, member, travel, way):
     owner = add_owner(member)
     fee = fees.fee(member, year=2025)
     fees.notice(fee)
     confirm_departure(desk, member)
     press(desk, "fee-amount", fee.pk, amount="400")
-    if is_withdrawn:
+    if way == "cancelled":
+        desk.post(reverse("admin:members_member_stay", args=[member.pk]))
+    elif way == "withdrawn":
         desk.force_login(owner)
         desk.post(reverse("stay-in-cluster", args=[member.slug]))
     else:

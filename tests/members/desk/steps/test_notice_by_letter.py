@@ -59,6 +59,17 @@ def test_a_letter_ends_the_membership_after_its_last_day_without_a_new_fee(desk,
     assert "Narystė jau pasibaigė" in CancelDeparture.obstacle(Member.objects.get())
 
 
+@pytest.mark.parametrize("button", [{}, {"_preview": ""}])
+def test_a_future_day_is_saved_only_after_it_was_shown(desk, alfa, button):
+    opened = desk.get(page("end", alfa))
+    assert 'max="2025-11-21"' in opened.text
+    shown = desk.post(page("end", alfa), {**filled_in(opened), **LETTER, **button})
+    assert bool(shown.context["step"].errors) != bool(button)
+    assert not Departure.objects.exists()
+    desk.post(page("end", alfa), filled_in(shown))
+    assert Departure.objects.get().confirmed_day == date(2025, 1, 1)
+
+
 def test_next_years_fee_is_held_back_until_the_departure_is_cancelled_or_drops_it(desk, alfa, set_day):
     fee = fees.fee(alfa, year=2025)
     enter(desk, alfa, open_fees="keep")
@@ -109,5 +120,6 @@ def test_the_desk_cancels_a_departure_once(desk, coordinator, alfa, set_day, tel
     assert Departure.objects.get().decided_by == coordinator
     told = OutgoingMail.objects.filter(to="ona@example.org", subject="„Alfa“ lieka klasteryje")
     assert told.count() == bool(tells)
+    assert not any("turite paskyrą" in email.text for email in told)
     set_day(2025, 1, 1)
     assert end_due_memberships() == 0
