@@ -11,7 +11,6 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Recusal, Vote
 from applications.models.question import Decision
-from applications.models.vote import Answer
 from applications.questions.rules import name_majority
 from cluster_portal.base.forms.prompts import Prompts
 from members.models import User
@@ -34,11 +33,9 @@ def ask_each_decision(form: forms.BaseForm, decisions: Sequence[Decision]) -> No
         form.fields[name] = field
 
 
-def read_answer(data: Mapping[str, object], decisions: Sequence[Decision]) -> Answer:
+def read_choices(data: Mapping[str, object], decisions: Sequence[Decision]) -> list[str]:
     """Return the vote in a form's data. It is empty if nothing was chosen."""
-    if not decisions:
-        return str(data.get("choice", ""))
-    return [str(data[name]) for name in choice_field_names(decisions) if name in data]
+    return [str(data[name]) for name in choice_field_names(decisions) if data.get(name)]
 
 
 class BallotForm(Prompts, forms.Form):
@@ -81,7 +78,7 @@ class BallotForm(Prompts, forms.Form):
         self.person = person
         self.newest = earlier.cast_at.isoformat() if earlier else "none"
         if earlier and not self.initial:
-            choices = zip(choice_field_names(decisions), earlier.choices or [earlier.choice], strict=True)
+            choices = zip(choice_field_names(decisions), earlier.choice_per_decision, strict=True)
             self.initial = {**dict(choices), "comment": earlier.comment}
         self.initial = {**self.initial, "seen": self.newest}
 

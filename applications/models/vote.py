@@ -22,8 +22,19 @@ if TYPE_CHECKING:
 
     from applications.models.history_types import VoteHistory
 
-# This is one choice, or a list with a choice for each decision of a written vote that has several.
+# A vote is a list with a choice for each decision. The verbs and the minutes also allow a lone choice as a string.
 Answer = str | list[str]
+
+
+def as_choices(answer: Answer) -> list[str]:
+    return list(answer) if isinstance(answer, list | tuple) else [answer]
+
+
+def choice_columns(choices: list[str]) -> dict[str, Answer]:
+    """Return the values in which a `Vote` stores these choices."""
+    if len(choices) == 1:
+        return {"choice": choices[0]}
+    return {"choices": choices}
 
 
 def workflow_only_write_trigger() -> pgtrigger.Trigger:
@@ -150,8 +161,12 @@ class Vote(models.Model):
 
     @property
     def answer(self) -> Answer:
-        """Return the whole vote, as the verbs take it."""
+        """Return the whole vote, as the minutes store it."""
         return self.choices or self.choice
+
+    @property
+    def choice_per_decision(self) -> list[str]:
+        return as_choices(self.answer)
 
     def get_choice_display(self) -> str:  # type: ignore[no-redef]
         """Replace Django's method, so that every page and email that names a vote names all its answers."""
@@ -165,10 +180,11 @@ class Vote(models.Model):
 
 def describe_answer(answer: Answer, separator: str = "; ") -> str:
     """Return "for", or for several decisions "for – no. 1, 3; against – no. 2"."""
-    if isinstance(answer, str):
-        return str(Vote.Choice(answer).label)
+    choices = as_choices(answer)
+    if len(choices) == 1:
+        return str(Vote.Choice(choices[0]).label)
     return separator.join(
-        f"{choice.label} – {cite_numbers(choice, answer)}" for choice in Vote.CAST if choice in answer
+        f"{choice.label} – {cite_numbers(choice, choices)}" for choice in Vote.CAST if choice in choices
     )
 
 

@@ -17,10 +17,10 @@ def describe_what_it_takes(rule: DecisionRule, entitled: int, decisions: Sequenc
     For several `decisions`, each majority is explained once, after the numbers of those that need it.
     """
     numbers = {"entitled": entitled, "needed": rule.votes_for_quorum(entitled)}
-    needs_everybody = rule.threshold == Majority.UNANIMITY and not decisions
-    quorum = _quorum_sentence(rule, needs_everybody) % numbers
     if decisions:
-        return [quorum, *_describe_majorities(decisions, entitled)]
+        return [_quorum_sentence(rule, needs_everybody=False) % numbers, *_describe_majorities(decisions, entitled)]
+    needs_everybody = rule.threshold == Majority.UNANIMITY
+    quorum = _quorum_sentence(rule, needs_everybody) % numbers
     majority = _describe_majority(rule.threshold, entitled)
     if needs_everybody:
         # The quorum then decides only how a vote fails, so it must not read as the number to reach.
