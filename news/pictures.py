@@ -10,7 +10,9 @@ from django.db import models, transaction
 from django.utils import timezone
 from django.utils.translation import gettext
 
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.photos import large_file_name, resize_photo
+from cluster_portal.base.uploads.pictures import KeepsPicture
 from news.models import Picture, Post, PostQuerySet
 from news.text import picture_names_in
 
@@ -22,6 +24,16 @@ def resize_upload(upload: UploadedFile) -> Picture:
     """Return the upload as an unsaved `Picture`. Raises ValidationError as `resize_photo` does."""
     files = resize_photo(upload)
     return Picture(file=files.large, small=files.small)
+
+
+class PostPictureField(UploadField[Picture]):
+    widget = KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})
+
+    def check(self, upload: UploadedFile) -> Picture:
+        return resize_upload(upload)
+
+    def keep(self, name: str, checked: Picture) -> None:
+        self.widget.keep(name, checked.file)
 
 
 def insert_picture(text: str, picture: Picture, alt: str) -> str:

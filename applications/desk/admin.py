@@ -123,8 +123,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return self.run_step(request, step)
 
     def meeting_view(self, request: HttpRequest) -> HttpResponse:
-        files = RecordMeeting.read(request.FILES) or None
-        return self.run_step(request, RecordMeeting(submitted_data(request), files, record=Meeting()))
+        return self.run_step(request, RecordMeeting(submitted_data(request), request.FILES or None, record=Meeting()))
 
     def pdf_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         revision = self.get_or_404(request, pk).revisions.last()

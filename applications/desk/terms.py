@@ -20,6 +20,7 @@ from applications.models.terms import settings_with_entry_fee
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.documents import DocumentsField
+from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -37,6 +38,10 @@ class _PapersChoice(forms.ModelMultipleChoiceField):
 class PapersForm(Prompts, forms.Form):
     """A form in which the papers to sign are chosen, for all applicants or for one."""
 
+    new_papers = DocumentsField(
+        label=_("Add papers to sign"), help_text=_("For example, PDF or Word documents."), required=False
+    )
+
     def offer_papers(self, papers: QuerySet[TermsFile] | QuerySet[Attachment]) -> None:
         if papers:
             self.fields["papers"] = _PapersChoice(
@@ -46,9 +51,8 @@ class PapersForm(Prompts, forms.Form):
                 initial=papers,
                 required=False,
             )
-        self.fields["new_papers"] = DocumentsField(
-            label=_("Add papers to sign"), help_text=_("For example, PDF or Word documents."), required=False
-        )
+        # This moves the field to the end, below the stored papers.
+        self.fields["new_papers"] = self.fields.pop("new_papers")
 
 
 class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
@@ -125,10 +129,9 @@ class AdmissionTermsAdmin(DeskAdmin):
         ]
 
     def edit_view(self, request: HttpRequest, pk: int = 1) -> HttpResponse:
-        files = None
         if request.method == "POST":
-            files = DocumentsField.check_ahead(request.FILES, "new_papers")
+            check_uploads(EditTerms.base_fields, request.FILES)
             lock_table(AdmissionTerms)
         terms = AdmissionTerms.current()
-        step = EditTerms(submitted_data(request), files, record=terms, instance=terms)
+        step = EditTerms(submitted_data(request), request.FILES or None, record=terms, instance=terms)
         return self.run_step(request, step)

@@ -21,12 +21,7 @@ from applications.permissions import may_edit, may_see_attachments
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
-from cluster_portal.base.uploads.attachments import (
-    ACCEPT,
-    CheckedFile,
-    CheckedFileField,
-    validate_attachments,
-)
+from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, CheckedFileField
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from members.permissions import logged_in_user_or_403
@@ -73,11 +68,7 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
     if next_url and not request.FILES:
         return redirect(next_url)
     if request.method == "POST":
-        # Checking a file is slow, so any uploads under other names are ignored.
-        files = {}
-        if "file" in request.FILES:
-            files["file"] = request.FILES["file"]
-        form = AttachmentForm(request.POST, validate_attachments(files))
+        form = AttachmentForm(request.POST, request.FILES)
     else:
         form = AttachmentForm()
     if form.is_valid():

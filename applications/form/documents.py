@@ -11,8 +11,9 @@ from django.utils.translation import gettext as _
 
 from applications.models import Application, Attachment
 from applications.models.own_questions import OwnAnswer
-from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
-from cluster_portal.base.uploads.documents import ACCEPT_WITH_OFFICE, CheckResult, check_document
+from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit, validate_attachment
+from cluster_portal.base.uploads.documents import ACCEPT_WITH_OFFICE
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.kept import without_stored
 
 
@@ -21,19 +22,13 @@ def describe_too_much_at_once() -> str:
     return message % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
 
 
-def check_answer_files(uploads: Sequence[UploadedFile]) -> list[CheckResult]:
-    if len(uploads) > settings.ATTACHMENTS_MAX:
-        return [_too_many_files_error()]
-    return [check_document(upload, takes_office=True) for upload in uploads]
-
-
-def _too_many_files_error() -> forms.ValidationError:
+def _describe_too_many_files() -> str:
     message = _("An answer can have up to %(count)d files, so these were not added. Choose fewer, or make one PDF.")
-    return forms.ValidationError(message % {"count": settings.ATTACHMENTS_MAX})
+    return message % {"count": settings.ATTACHMENTS_MAX}
 
 
 class _Change(NamedTuple):
-    uploads: list[CheckResult]
+    uploads: list[UploadedFile]
     removed: list[Attachment]
 
 
@@ -52,8 +47,8 @@ class _DocumentInput(forms.FileInput):
         return super().get_context(name, value, attrs) | {"stored": self.stored, "change": value}
 
 
-class DocumentField(forms.FileField):
-    """A field that is bound to the result of `check_answer_files`.
+class DocumentField(UploadField[CheckedFile]):
+    """A field that adds files to an answer, and removes stored ones.
 
     If one file is refused, the others are still added. Nothing is removed then, because the refused file may have been
     meant as a replacement.
@@ -78,14 +73,21 @@ class DocumentField(forms.FileField):
         """Show the ticks again after an error. Django's file field would forget them."""
         return data
 
+    def check(self, upload: UploadedFile) -> CheckedFile:
+        return validate_attachment(upload, takes_office=True)
+
+    def uploads_to_check(self, uploads: list[UploadedFile]) -> list[UploadedFile]:
+        return uploads if len(uploads) <= settings.ATTACHMENTS_MAX else []
+
     def clean(self, data: _Change, initial: object = None) -> None:
-        errors = [result for result in data.uploads if isinstance(result, forms.ValidationError)]
-        accepted = [result for result in data.uploads if isinstance(result, CheckedFile)]
+        if len(data.uploads) > settings.ATTACHMENTS_MAX:
+            raise forms.ValidationError(_describe_too_many_files())
+        accepted, errors = self.accept_each(data.uploads)
         removed = [] if errors else data.removed
         kept = [file for file in self.widget.stored if file not in removed]
         added = without_stored(accepted, kept)
         if len(kept) + len(added) > settings.ATTACHMENTS_MAX:
-            raise forms.ValidationError([*errors, _too_many_files_error()])
+            raise forms.ValidationError([*errors, _describe_too_many_files()])
         self.added = added
         if errors:
             raise forms.ValidationError(errors)

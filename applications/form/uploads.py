@@ -1,45 +1,26 @@
-"""The check of a section's uploads, and the field for the logo."""
+"""The field for an applicant's logo, and the hint on its other files."""
 
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
-from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.form.documents import check_answer_files
-from applications.models import Application, Attachment, FormQuestion
-from applications.models.own_questions import own_answers_of
+from applications.models import Attachment
 from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
-from cluster_portal.base.uploads.documents import CheckResult
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.names import clean_name_with_extension
 from members.organisation.logo import resize_to_png
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-CheckedUploads = dict[str, CheckResult | list[CheckResult]]
-
 
 def describe_accepted_files() -> str:
     hint = gettext("PDF, a picture (PNG, JPEG, WebP) or a signed document (ASiC-E, ADOC), at most %(size)s.")
     return hint % {"size": format_size_limit()}
-
-
-def check_uploads(application: Application, files: MultiValueDict[str, UploadedFile]) -> CheckedUploads:
-    """Check the uploads for which the form has a field. This is slow, so call it before taking the lock."""
-    questions = [answer.question for answer in own_answers_of(application)]
-    names = [question.field_name for question in questions if question.kind == FormQuestion.Kind.DOCUMENT]
-    checked: CheckedUploads = {name: check_answer_files(files.getlist(name)) for name in names}
-    if logo := files.get("logo"):
-        try:
-            name = clean_name_with_extension(logo.name or "", ["png"])
-            checked["logo"] = CheckedFile(name, "image/png", resize_to_png(logo), inner_files=[])
-        except forms.ValidationError as refusal:
-            checked["logo"] = refusal
-    return checked
 
 
 class _AttachmentInput(forms.ClearableFileInput):
@@ -55,8 +36,8 @@ class _AttachmentInput(forms.ClearableFileInput):
         return files.get(name)
 
 
-class AttachmentField(forms.FileField):
-    """A field that is bound to the result of `check_uploads`. Its `initial` is unsaved until there is a file."""
+class AttachmentField(UploadField[CheckedFile]):
+    """A field for the logo, which is stored as an attachment. Its `initial` is unsaved until there is a file."""
 
     initial: Attachment
 
@@ -65,10 +46,14 @@ class AttachmentField(forms.FileField):
         widget = _AttachmentInput({"accept": accept, "data-too-much": too_much})
         super().__init__(initial=attachment, label=label, help_text=hint, required=False, widget=widget)
 
+    def check(self, upload: UploadedFile) -> CheckedFile:
+        name = clean_name_with_extension(upload.name or "", ["png"])
+        return CheckedFile(name, "image/png", resize_to_png(upload), inner_files=[])
+
     def clean(self, data: object, initial: object = None) -> object:
         """Return the new file, None to keep the stored one, or False to remove it."""
-        if isinstance(data, forms.ValidationError):
-            raise data
+        if isinstance(data, UploadedFile):
+            return self.accept(data)
         return data
 
     def save(self, cleaned: CheckedFile | bool) -> None:

@@ -29,7 +29,6 @@ from applications.form.sections import (
     section_url,
     step_numbers,
 )
-from applications.form.uploads import CheckedUploads, check_uploads
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
 from applications.models.answers import ANSWERS
 from applications.models.own_questions import own_answers_of
@@ -39,6 +38,7 @@ from applications.workflow.admission import build_unsaved_member
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
 from members.accounts.demo_roles import adopt_page_language
@@ -160,9 +160,8 @@ def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpRespon
     if section == Section.QUESTIONS and request.method != "POST" and not own_answers_of(application):
         return redirect(application)
     typed_before = unsent.recover_unsent_input(request)
-    files = None
     if request.FILES and may_edit(request.user, application):
-        files = check_uploads(application, request.FILES)
+        check_uploads(SECTION_FORMS[section](instance=application).fields, request.FILES)
     with transaction.atomic():
         if request.method == "POST":
             application = lock_application(request, pk)
@@ -172,7 +171,7 @@ def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpRespon
         # The company code is not autosaved. Checking it can reveal other applications, so it is rate-limited.
         if "keep" in request.POST and section != "code":
             return autosave(request, application, section)
-        return _render_or_save_section(request, application, section, typed_before, files=files)
+        return _render_or_save_section(request, application, section, typed_before)
 
 
 def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
@@ -226,7 +225,6 @@ def _render_or_save_section(
     section: str,
     typed_before: QueryDict | None,
     earlier: Application | None = None,
-    files: CheckedUploads | None = None,
 ) -> HttpResponse:
     """Render one section of the application form, or save it on POST and redirect to the next page.
 
@@ -237,7 +235,8 @@ def _render_or_save_section(
     # The buttons for going back, continuing later and adding more files make the required fields optional.
     leaving = "later" in request.POST or "back" in request.POST
     sent = request.POST if request.method == "POST" else typed_before
-    form = SECTION_FORMS[section](sent, files, instance=application, lenient=leaving or "more" in request.POST)
+    lenient = leaving or "more" in request.POST
+    form = SECTION_FORMS[section](sent, request.FILES or None, instance=application, lenient=lenient)
     context: dict[str, Any] = {
         "form": form,
         "section": section,

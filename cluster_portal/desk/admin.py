@@ -32,6 +32,7 @@ from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import recent_revisions, tracked_field_names
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.rendering import as_typed
+from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.filters import canonical_query_string
 from cluster_portal.desk.models import SavedFilter
@@ -361,6 +362,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         title = self.change_title if object_id else self.add_title
         context = {"title": title, "show_save_and_add_another": False, **(extra_context or {})}
         if request.method == "POST":
+            check_uploads(self.form.base_fields, request.FILES)
             self.lock(object_id)
             is_deleted = object_id and self.get_object(request, unquote(object_id)) is None
             if is_deleted:
@@ -438,13 +440,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
         `step` is the form class that defines the action.
         """
-        files = None
-        if request.method == "POST":
-            files = step.read(request.FILES)
-            self.lock(str(pk))
+        check_uploads(step.upload_fields(), request.FILES)
+        self.lock_on_post(request, str(pk))
         record = self.get_editable_or_404(request, pk)
         initial = {name: value for name, value in request.GET.items() if name in step.from_address}
-        return self.run_step(request, step(submitted_data(request), files, record=record, initial=initial))
+        form = step(submitted_data(request), request.FILES or None, record=record, initial=initial)
+        return self.run_step(request, form)
 
     def run_step(self, request: HttpRequest, step: Step) -> HttpResponse:
         """Perform the action that the form `step` defines and redirect, or else show its confirmation page.

@@ -7,10 +7,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
+from django import forms
 from django.contrib import messages
-from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Model
-from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import OptimisticLockForm
@@ -111,12 +110,9 @@ class Step(OptimisticLockForm, Generic[RecordT]):
         return []
 
     @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        """Return the uploaded files for the form, unchanged unless a subclass processes them.
-
-        Processing may be slow, so this runs before the record is locked.
-        """
-        return files
+    def upload_fields(cls) -> Mapping[str, forms.Field]:
+        """Return the fields whose uploads are checked before the record is locked."""
+        return cls.base_fields
 
     def state(self) -> str:
         """Return a fingerprint of the displayed data that another user could change while the page is open.

@@ -7,14 +7,14 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
-from django.core.files.base import File as DjangoFile
+from django.core.files.uploadedfile import UploadedFile
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, ShownStateField, copy_data_with_value
-from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.logo import logo_svg_from_upload
@@ -45,7 +45,7 @@ TEXTAREA_FIELDS = (
 )
 
 
-class MarkField(forms.FileField):
+class MarkField(UploadField[str]):
     """A logo upload whose cleaned value is the logo as SVG text. Without an upload, the current logo stays."""
 
     widget: KeepsPicture
@@ -55,21 +55,14 @@ class MarkField(forms.FileField):
         kwargs.setdefault("widget", KeepsPicture)
         super().__init__(**kwargs)
 
-    def to_python(self, data: DjangoFile | None) -> Any:
-        """Return the uploaded logo as safe SVG text, or None if nothing was uploaded.
-
-        Raise ValidationError if the file is too large or is not a usable picture. The widget remembers the logo, in
-        case the form is shown again.
-        """
-        upload = super().to_python(data)
-        if upload is None:
-            return None
-        if upload.size > settings.LOGO_MAX_BYTES:
+    def check(self, upload: UploadedFile) -> str:
+        if (upload.size or 0) > settings.LOGO_MAX_BYTES:
             params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
             raise ValidationError(gettext("The file is larger than %(max)d MB."), code="too_big", params=params)
-        mark = logo_svg_from_upload(upload.read())
-        self.widget.keep(require_not_none(upload.name), ContentFile(mark.encode()))
-        return mark
+        return logo_svg_from_upload(upload.read())
+
+    def keep(self, name: str, checked: str) -> None:
+        self.widget.keep(name, ContentFile(checked.encode()))
 
 
 class IdentityForm(EditForm):

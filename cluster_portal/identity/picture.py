@@ -1,12 +1,10 @@
 """The form field for the picture of the home page."""
 
-from typing import cast
-
 from django import forms
-from django.core.files.base import ContentFile, File
+from django.core.files.base import ContentFile
 from django.core.files.uploadedfile import UploadedFile
 
-from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.photos import PhotoFiles, resize_photo
 from cluster_portal.base.uploads.pictures import KeepsPicture
 
@@ -17,17 +15,18 @@ class PictureInput(KeepsPicture, forms.ClearableFileInput):
     template_name = "identity/picture_input.html"
 
 
-class PictureField(forms.FileField):
+class PictureField(UploadField[PhotoFiles]):
     """An upload that cleans to the large file of a photograph. `files` then has its small copy too."""
 
     widget: PictureInput
     files: PhotoFiles | None = None
 
-    def to_python(self, data: File | None) -> ContentFile | None:
-        """Return the resized upload, or None without one. The widget remembers it, in case the form is shown again."""
-        upload = super().to_python(data)
-        if upload is None:
-            return None
-        self.files = resize_photo(cast(UploadedFile, upload))
-        self.widget.keep(require_not_none(upload.name), self.files.large)
-        return self.files.large
+    def check(self, upload: UploadedFile) -> PhotoFiles:
+        return resize_photo(upload)
+
+    def keep(self, name: str, checked: PhotoFiles) -> None:
+        self.widget.keep(name, checked.large)
+
+    def to_python(self, data: UploadedFile | None) -> ContentFile | None:  # type: ignore[override]
+        self.files = super().to_python(data)
+        return self.files.large if self.files else None

@@ -6,10 +6,10 @@ from uuid import uuid4
 from django import forms
 from django.conf import settings
 from django.core.files.base import ContentFile, File
-from django.http import HttpRequest
+from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.pictures import KeepsPicture, reencode_in_sandbox
 
 LOGO_SIDE = 480
@@ -32,7 +32,7 @@ class LogoInput(KeepsPicture, forms.ClearableFileInput):
         return context
 
 
-class LogoField(forms.FileField):
+class LogoField(UploadField[ContentFile]):
     """An image upload of at most LOGO_MAX_BYTES. It cleans to a new PNG no larger than 480 × 480 pixels."""
 
     widget = LogoInput
@@ -40,36 +40,11 @@ class LogoField(forms.FileField):
     def widget_attrs(self, widget: forms.Widget) -> dict:
         return {**super().widget_attrs(widget), "accept": ",".join(LOGO_KINDS)}
 
-    def to_python(self, data: Any) -> ContentFile | None:
-        """Return the uploaded logo as a small PNG, or None without an upload. Raises ValidationError if unusable.
-
-        The widget remembers the result, so that it is not lost if the form is shown again with errors.
-        """
-        upload = super().to_python(data)
-        if upload is None:
-            return None
-        # `resize_uploaded_logo` may have done the work already.
-        outcome = getattr(upload, "outcome", None) or _resized_logo_or_error(upload)
-        if isinstance(outcome, forms.ValidationError):
-            raise outcome
-        cast(LogoInput, self.widget).keep(require_not_none(upload.name), outcome)
-        return outcome
-
-
-def resize_uploaded_logo(request: HttpRequest) -> None:
-    """Resize the request's uploaded logo in advance, and attach the result to the upload for `LogoField`.
-
-    Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
-    """
-    if upload := request.FILES.get("logo"):
-        vars(upload)["outcome"] = _resized_logo_or_error(upload)
-
-
-def _resized_logo_or_error(upload: File) -> ContentFile | forms.ValidationError:
-    try:
+    def check(self, upload: UploadedFile) -> ContentFile:
         return resize_to_png(upload)
-    except forms.ValidationError as refusal:
-        return refusal
+
+    def keep(self, name: str, checked: ContentFile) -> None:
+        cast(LogoInput, self.widget).keep(name, checked)
 
 
 def resize_to_png(upload: File) -> ContentFile:

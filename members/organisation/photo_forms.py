@@ -4,12 +4,11 @@ Representatives and the desk use the same form.
 """
 
 from hashlib import sha256
-from typing import NamedTuple
 
 from django import forms
 from django.conf import settings
 from django.core.files.uploadedfile import UploadedFile
-from django.http import HttpRequest, QueryDict
+from django.http import QueryDict
 from django.utils import timezone
 from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext
@@ -18,46 +17,10 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.base.uploads.documents import errors_with_file_name
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.photos import resize_photo
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, MemberPhoto
-
-
-class _Resized(NamedTuple):
-    """The outcome of resizing uploads: an unsaved photograph for each accepted file, with its name, and the errors."""
-
-    photos: list[tuple[str, MemberPhoto]]
-    errors: list[str]
-
-
-def resize_uploaded_photos(request: HttpRequest) -> None:
-    """Resize the request's uploaded photographs in advance, and attach the outcome to the first for `PhotosField`.
-
-    Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
-    """
-    if uploads := request.FILES.getlist("new_photos"):
-        vars(uploads[0])["resized"] = _resize(uploads)
-
-
-def _resize(uploads: list[UploadedFile]) -> _Resized:
-    """Resize as many uploads as a page can show. Each refused file gets an error that names it."""
-    resized = _Resized(photos=[], errors=[])
-    for upload in uploads[: MemberPhoto.PER_MEMBER]:
-        name = clean_line(upload.name or "")
-        try:
-            files = resize_photo(upload)
-        except forms.ValidationError as refusal:
-            resized.errors.extend(errors_with_file_name(refusal, name))
-            continue
-        digest = sha256(files.large.read()).hexdigest()
-        files.large.seek(0)
-        resized.photos.append((name, MemberPhoto(file=files.large, small=files.small, digest=digest)))
-    if surplus := uploads[MemberPhoto.PER_MEMBER :]:
-        message = gettext("A page shows at most %(max)d photographs, so these were left out: %(names)s.")
-        names = ", ".join(clean_line(upload.name or "") for upload in surplus)
-        resized.errors.append(message % {"max": MemberPhoto.PER_MEMBER, "names": names})
-    return resized
 
 
 class PhotosInput(KeepsPicture):
@@ -66,25 +29,34 @@ class PhotosInput(KeepsPicture):
     allow_multiple_selected = True
 
 
-class PhotosField(forms.FileField):
+class PhotosField(UploadField[MemberPhoto]):
     """A field for several uploaded photographs. It cleans to a list of unsaved `MemberPhoto` without a member."""
 
     # Without HEIC in this list, an iPhone converts its photographs to JPEG as it sends them.
     widget = PhotosInput(attrs={"accept": "image/jpeg,image/png,image/webp"})
 
-    def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[MemberPhoto]:
-        """Return the resized photographs, or raise ValidationError naming every refused file.
+    def check(self, upload: UploadedFile) -> MemberPhoto:
+        files = resize_photo(upload)
+        digest = sha256(files.large.read()).hexdigest()
+        files.large.seek(0)
+        return MemberPhoto(file=files.large, small=files.small, digest=digest)
 
-        The widget remembers the accepted ones, so the user need not upload them again after an error.
-        """
-        if not data:
-            return []
-        resized = getattr(data[0], "resized", None) or _resize(data)
-        for name, photo in resized.photos:
-            self.widget.keep(name, photo.file)
-        if resized.errors:
-            raise forms.ValidationError(resized.errors)
-        return [photo for _name, photo in resized.photos]
+    def keep(self, name: str, checked: MemberPhoto) -> None:
+        self.widget.keep(clean_line(name), checked.file)
+
+    def uploads_to_check(self, uploads: list[UploadedFile]) -> list[UploadedFile]:
+        return uploads[: MemberPhoto.PER_MEMBER]
+
+    def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[MemberPhoto]:
+        uploads = data or []
+        photos, errors = self.accept_each(uploads)
+        if surplus := uploads[MemberPhoto.PER_MEMBER :]:
+            message = gettext("A page shows at most %(max)d photographs, so these were left out: %(names)s.")
+            names = ", ".join(clean_line(upload.name or "") for upload in surplus)
+            errors.append(message % {"max": MemberPhoto.PER_MEMBER, "names": names})
+        if errors:
+            raise forms.ValidationError(errors)
+        return photos
 
 
 class PhotoForm(EditForm):

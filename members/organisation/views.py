@@ -23,6 +23,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.mail.models import BadAddress
 from members.directory import member_page
 from members.models import Departure, Member, RecordChange
@@ -30,8 +31,7 @@ from members.organisation import page_checklist
 from members.organisation.english_names import warn_of_outdated_english
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.history import member_revisions, photo_revisions
-from members.organisation.logo import resize_uploaded_logo
-from members.organisation.photo_forms import resize_uploaded_photos
+from members.organisation.photo_forms import GalleryForm
 from members.organisation.yearly_confirmation import may_act_as_owner, record_confirmation
 from members.people import emails
 from members.permissions import (
@@ -74,8 +74,7 @@ def member_editor_required(view: View) -> Callable[..., HttpResponse]:
             return _render_edit_forbidden(request, slug)
         if request.method != "POST":
             return view(request, member)
-        resize_uploaded_logo(request)
-        resize_uploaded_photos(request)
+        check_uploads(RecordForm.base_fields | GalleryForm.base_fields, request.FILES)
         lock_table(Member)
         if not lock_and_check_may_edit(logged_in_user_or_403(request), member):
             return _render_edit_forbidden(request, slug)

@@ -19,6 +19,7 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.overviews import AdminWithOverview
@@ -146,6 +147,7 @@ class PostAdmin(AdminWithOverview[Post]):
         """Show or save the form of a new post. A POST first locks the proposal that the URL names, if any."""
         if "proposal" not in request.GET:
             return super().add_view(request, form_url, extra_context)
+        check_uploads(PostForm.base_fields, request.FILES)
         pk = requested_proposal_pk(request)
         proposal = accepting.find_proposal(pk, lock=request.method == "POST")
         if request.method != "POST" and (proposal is None or accepting.why_not_acceptable(proposal)):

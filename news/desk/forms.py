@@ -15,11 +15,10 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.uploads.attachments import format_size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
-from cluster_portal.base.uploads.pictures import KeepsPicture
 from news.desk.documents import file_checkbox_label, validate_file_count
 from news.kinds import PostKind, registered_kinds
-from news.models import Document, Picture, Post
-from news.pictures import insert_picture, resize_upload, validate_and_lock_pictures
+from news.models import Document, Post
+from news.pictures import PostPictureField, insert_picture, validate_and_lock_pictures
 from news.text import validate_picture_src_and_alt
 
 # This describes `static/js/post.js`, so the style sheets hide it in a browser that runs no scripts.
@@ -37,10 +36,9 @@ class PostForm(EditForm):
     # The kind of post that the form is for. If it is None, the user chooses the kind by ticking its flag.
     only_kind: ClassVar[type[PostKind] | None] = None
 
-    picture = forms.FileField(
+    picture = PostPictureField(
         label=_("Picture"),
         required=False,
-        widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"}),
         help_text=_("It is put at the head of the text; if there is one already, at the end."),
     )
     picture_alt_lt = forms.CharField(
@@ -166,14 +164,6 @@ class PostForm(EditForm):
         if became_members_only:
             # The base class has replaced the data with a mutable copy.
             cast(QueryDict, self.data)["members_only"] = "on"
-
-    def clean_picture(self) -> Picture | None:
-        """Return the uploaded picture scaled down, or None. The widget keeps it in case the form is shown again."""
-        if not self.cleaned_data["picture"]:
-            return None
-        picture = resize_upload(self.cleaned_data["picture"])
-        self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture.file)
-        return picture
 
     def clean_slug(self) -> str:
         """Return the slug unchanged. If it is new, lock the table of posts so that no other request takes it too."""

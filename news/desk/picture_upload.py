@@ -8,19 +8,14 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import DeskAdmin
-from news.models import Picture
-from news.pictures import resize_upload
+from news.pictures import PostPictureField
 
 
 class PictureForm(Prompts, forms.Form):
     prompts = {"file": _("Choose a picture."), "description": _("Describe the picture.")}
 
-    file = forms.FileField()
+    file = PostPictureField()
     description = forms.CharField(max_length=200)
-
-    def clean_file(self) -> Picture:
-        """Return the picture scaled down and re-encoded."""
-        return resize_upload(self.cleaned_data["file"])
 
 
 def upload_picture(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:

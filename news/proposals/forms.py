@@ -15,6 +15,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.db.models import QuerySet
 from django.http import QueryDict
 from django.utils import timezone
+from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -23,7 +24,7 @@ from cluster_portal.base.forms.editing import EditForm, hash_field_values
 from cluster_portal.base.forms.editor import EditorField
 from cluster_portal.base.requests.rate_limits import HOUR, count_and_check_limit
 from cluster_portal.base.text.cleaning import clean_text
-from cluster_portal.base.uploads.pictures import KeepsPicture
+from cluster_portal.base.uploads.fields import check_uploads, set_outcome
 from members.models import Member, User
 from members.organisation.forms import TagsField
 from news import text
@@ -32,7 +33,7 @@ from news.desk.forms import DAY_AND_TIME, END_HINT
 from news.events.desk.validation import event_field_errors
 from news.models import Picture, Post, Proposal
 from news.models.proposal import BODY_LENGTH
-from news.pictures import resize_upload
+from news.pictures import PostPictureField
 
 # The text is converted and rendered like that of a post. The toolbar fits a phone, and has no button for pictures.
 _PROFILE = replace(text.FULL, tools=("bold", "italic", "bullets", "numbers", "link", "undo"), upload_url_name="")
@@ -47,20 +48,13 @@ _FIELDS_OF_KIND = {
 }
 
 
-def read_picture(upload: UploadedFile | None, user: User) -> Picture | ValidationError | None:
-    """Return the upload as an unsaved picture, or the error that says why it is refused, or None without an upload.
-
-    This takes seconds and counts against a rate limit, so call it before the transaction that saves the form.
-    """
-    if upload is None:
-        return None
-    if not count_and_check_limit("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
+def check_picture_within_limit(files: MultiValueDict[str, UploadedFile], user: User) -> None:
+    """Check the uploaded picture, if any. Call this before the transaction, because it counts against a rate limit."""
+    upload = files.get("picture_file")
+    if upload and not count_and_check_limit("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
         message = gettext("You have sent many pictures in a short time. Try again in an hour, or do without a picture.")
-        return ValidationError(message, code="too_many")
-    try:
-        return resize_upload(upload)
-    except ValidationError as refusal:
-        return refusal
+        set_outcome(upload, ValidationError(message, code="too_many"))
+    check_uploads(ProposalForm.base_fields, files)
 
 
 def precompute_text_checks(data: QueryDict, stored: Proposal | None) -> None:
@@ -120,9 +114,7 @@ class ProposalForm(EditForm):
         required=False,
         help_text=_("Products or services, one to a line. Members that offer them see your search first."),
     )
-    picture_file = forms.FileField(
-        label=_("Picture"), required=False, widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})
-    )
+    picture_file = PostPictureField(label=_("Picture"), required=False)
     picture_description = forms.CharField(
         label=_("What the picture shows"),
         max_length=200,
@@ -179,13 +171,10 @@ class ProposalForm(EditForm):
         "answer_by": _("Enter the last day to answer."),
     }
 
-    def __init__(
-        self, *args: Any, members: QuerySet[Member], upload: Picture | ValidationError | None = None, **kwargs: Any
-    ) -> None:
-        """Build the form for an author who acts for `members`. `upload` is the result of `read_picture`."""
+    def __init__(self, *args: Any, members: QuerySet[Member], **kwargs: Any) -> None:
+        """Build the form for an author who acts for `members`."""
         super().__init__(*args, **kwargs)
         self.members = members
-        self.upload = upload
         self._limit_member_choices()
         if not self.instance.answer_by:
             self.initial["answer_by"] = timezone.localdate() + _TIME_TO_ANSWER
@@ -229,14 +218,6 @@ class ProposalForm(EditForm):
         """Return the description unless it refers to a picture, since it becomes a part of the post's text."""
         _refuse_pictures(self.cleaned_data["picture_description"])
         return self.cleaned_data["picture_description"]
-
-    def clean_picture_file(self) -> Picture | None:
-        """Return the uploaded picture, or None. The widget keeps it in case the form is shown again."""
-        if isinstance(self.upload, ValidationError):
-            raise self.upload
-        if self.upload:
-            self.fields["picture_file"].widget.keep(self.cleaned_data["picture_file"].name, self.upload.file)
-        return self.upload
 
     def clean(self) -> dict[str, Any]:
         """Validate the picture and the fields of the chosen kind of post.
@@ -317,7 +298,7 @@ class ProposalForm(EditForm):
 
     def is_picture_section_open(self) -> bool:
         """Return whether the page unfolds the fields of the picture, because they have content or errors."""
-        return bool(self.instance.picture or self.upload or self["picture_description"].value())
+        return bool(self.instance.picture or self["picture_file"].data or self["picture_description"].value())
 
     def changed_meanwhile(self) -> list[str]:
         """Leave out the changes that this form would make too, so that a double press is not taken for a conflict."""

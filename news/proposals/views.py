@@ -18,7 +18,7 @@ from news import text
 from news.models import CallAnswer, Post, Proposal
 from news.models.proposal import BODY_LENGTH, ProposalQuerySet
 from news.proposals.discarding import delete_proposals
-from news.proposals.forms import ProposalForm, precompute_text_checks, read_picture
+from news.proposals.forms import ProposalForm, check_picture_within_limit, precompute_text_checks
 from news.proposals.permissions import own_proposals
 from news.proposals.sending import TooManyWaiting, limit_message, lock_members_of, members_at_limit, send_proposal
 
@@ -94,7 +94,7 @@ def _submit_posted_proposal(request: HttpRequest, pk: int | None) -> HttpRespons
     author = logged_in_user_or_403(request)
     if not has_member_access(author):
         return _render_access_lost_page(request)
-    upload = read_picture(request.FILES.get("picture_file"), author)
+    check_picture_within_limit(request.FILES, author)
     precompute_text_checks(request.POST, _find_proposal_or_none(own_proposals(author), pk))
     with transaction.atomic():
         members = lock_members_of(author)
@@ -103,7 +103,7 @@ def _submit_posted_proposal(request: HttpRequest, pk: int | None) -> HttpRespons
         proposal = _find_proposal_or_none(own_proposals(author).select_for_update(of=["self"]), pk)
         is_gone = pk is not None and proposal is None
         instance = proposal or _new_proposal(author)
-        form = ProposalForm(request.POST, request.FILES, instance=instance, members=members, upload=upload)
+        form = ProposalForm(request.POST, request.FILES, instance=instance, members=members)
         if form.is_valid() and not is_gone:
             try:
                 send_proposal(form.instance, form.described_picture())

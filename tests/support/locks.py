@@ -8,7 +8,7 @@ from django.db import connection
 
 from cluster_portal.base.forms import editor
 from cluster_portal.base.text.converting import SimpleConverter
-from cluster_portal.base.uploads import documents
+from cluster_portal.base.uploads import documents, pictures
 from news import text
 from news.mail import mail_kinds
 from news.proposals import forms
@@ -58,6 +58,7 @@ def watching_locks(monkeypatch, *, uploads=False):
     monkeypatch.setattr(SimpleConverter, "markdown", watched(SimpleConverter.markdown))
     if uploads:
         monkeypatch.setattr(documents, "validate_attachment", watched(documents.validate_attachment))
+        monkeypatch.setattr(pictures, "run_in_sandbox", watched(pictures.run_in_sandbox))
     forget_texts()
     request_started.connect(forget_texts)
     with connection.execute_wrapper(note_lock):

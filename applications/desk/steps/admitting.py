@@ -92,6 +92,10 @@ class Admit(ApplicationStep):
         self.post_form = AnnouncementForm(self.record, self.data if self.is_bound else None, self.files)
         self.post_form.full_clean()
 
+    @classmethod
+    def upload_fields(cls) -> dict[str, forms.Field]:
+        return AnnouncementForm.base_fields
+
     def is_multipart(self) -> bool:
         return self.post_form.is_multipart()
 

@@ -1,15 +1,12 @@
 """The steps that enter an application which came on paper or by email, and correct the entry."""
 
-from collections.abc import Mapping
 from copy import copy
 from typing import Any, cast
 
 from django import forms
 from django.conf import settings
-from django.core.files.uploadedfile import UploadedFile
 from django.db import transaction
 from django.urls import reverse
-from django.utils.datastructures import MultiValueDict
 from django.utils.formats import date_format
 from django.utils.html import format_html
 from django.utils.translation import gettext
@@ -169,10 +166,6 @@ class CorrectLetter(ApplicationStep, LetterForm):
         self.fields["document"].required = False
         self.fields["document"].label = _("Attach other files")
         cast(RemovedFilesField, self.fields["removed"]).choices = record.extra_files.values_list("pk", "name")
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        return SignedDocumentsField.check_ahead(files, "document")
 
     def preview(self) -> Preview:
         return Preview(

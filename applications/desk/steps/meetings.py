@@ -1,14 +1,11 @@
 """The steps that record a meeting, add its minutes later, and take one application's record back."""
 
 import re
-from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from django import forms
-from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Q
 from django.urls import reverse
-from django.utils.datastructures import MultiValueDict
 from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
@@ -20,7 +17,7 @@ from applications.terms import Progress
 from applications.workflow import meetings
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
-from cluster_portal.base.uploads.attachments import CheckedFileField, validate_attachments
+from cluster_portal.base.uploads.attachments import CheckedFileField
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, RecordT, Step
 from members.models import Member, User
@@ -52,10 +49,6 @@ class _StepWithMinutes(Step[RecordT]):
         help_text=_("One PDF, picture or signed document. The voters can open it, but applicants cannot."),
         required=False,
     )
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        return validate_attachments(files)
 
     def clean_number(self) -> str:
         """Keep "4" of "Protokolas Nr. 4", because each language adds its own words."""

@@ -1,13 +1,11 @@
 """The step that records votes cast at a meeting or on paper."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from django import forms
 from django.contrib import messages
-from django.core.files.uploadedfile import UploadedFile
 from django.utils import formats, timezone
-from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
@@ -19,7 +17,7 @@ from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.locality import is_trial_without_email
-from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit, validate_attachments
+from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit
 from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import BadAddress
 from members.models import Member, User
@@ -38,14 +36,6 @@ class StepFromPaper(Step[RecordT]):
         label=_("Document reference"), help_text=_("For example, “Minutes of the meeting no. 7”."), max_length=200
     )
     scan = CheckedFileField(label=_("Scanned document (optional)"), required=False)
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        """Check the uploaded scan of the voting document, and return the checked files for binding the form.
-
-        Checking is slow, so it happens before the ballot's subject is locked.
-        """
-        return validate_attachments(files)
 
 
 class RecordVotes(StepFromPaper[Application], ApplicationStep):

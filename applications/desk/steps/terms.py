@@ -1,15 +1,12 @@
 """Steps between approval and admission: telling the applicant what remains, and what follows from its answer."""
 
-from collections.abc import Mapping
 from copy import copy
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.core.files.base import ContentFile
-from django.core.files.uploadedfile import UploadedFile
 from django.utils import timezone, translation
-from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
@@ -25,7 +22,7 @@ from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import CENT, AmountField
 from cluster_portal.base.uploads.attachments import CheckedFile
-from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField, SignedDocumentsField
+from cluster_portal.base.uploads.documents import RemovedFilesField
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
@@ -83,6 +80,7 @@ class SendTerms(ApplicationStep, PapersForm):
             self.offer_papers(application.papers_to_sign or TermsFile.objects.all())
         else:
             del self.fields["asks_papers"]
+            del self.fields["new_papers"]
 
     def adapt_to(self, user: Account) -> None:
         asked = Progress(self.record).asked_amount
@@ -97,10 +95,6 @@ class SendTerms(ApplicationStep, PapersForm):
                 required=False,
             )
             self.order_fields(self.field_order)
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        return DocumentsField.check_ahead(files, "new_papers")
 
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
@@ -185,10 +179,6 @@ class AttachPapers(ApplicationStep):
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
         return _("Attach or remove signed papers") if application.signed_papers.exists() else cls.title
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        return SignedDocumentsField.check_ahead(files, "signed")
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()

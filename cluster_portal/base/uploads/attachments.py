@@ -1,8 +1,7 @@
 """Validation of the files that are attached to applications and posts, by their content rather than their names."""
 
 import json
-from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from django import forms
 from django.conf import settings
@@ -16,6 +15,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.chosen import KeepsFiles
+from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.names import clean_name_with_extension
 from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, reencode_in_sandbox
 from cluster_portal.base.uploads.sandbox import run_in_sandbox
@@ -163,32 +163,15 @@ def _rejected_file_error(name: str, status: int, takes_office: bool) -> Validati
     return ValidationError(message % {"name": clean_line(name)})
 
 
-def validate_attachments(files: Mapping[str, Any]) -> dict[str, Any]:
-    """Validate each uploaded attachment, and map its field name to the resulting CheckedFile or ValidationError.
-
-    Office documents are rejected. This is slow, so call it before taking any lock.
-    """
-    results: dict[str, CheckedFile | ValidationError] = {}
-    for name, upload in files.items():
-        try:
-            results[name] = validate_attachment(upload)
-        except ValidationError as error:
-            results[name] = error
-    return results
-
-
-class CheckedFileField(forms.FileField):
-    """A file field for a form bound to the result of `validate_attachments`. It cleans to a CheckedFile or None."""
+class CheckedFileField(UploadField[CheckedFile]):
+    """A field for one attachment that cannot be edited. It cleans to a `CheckedFile` or None."""
 
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
+    default_error_messages = {"empty": gettext_lazy("The file is empty.")}
 
-    def clean(self, data: Any, initial: Any = None) -> Any:
-        """Return `data`, the result of validating the upload earlier, or raise it if it is a ValidationError.
+    def check(self, upload: UploadedFile) -> CheckedFile:
+        return validate_attachment(upload)
 
-        The widget remembers an accepted file, so that it is not lost if the form is shown again.
-        """
-        if isinstance(data, ValidationError):
-            raise data
-        if data and isinstance(self.widget, KeepsFiles):
-            self.widget.keep(data.name, data.content)
-        return data
+    def keep(self, name: str, checked: CheckedFile) -> None:
+        if isinstance(self.widget, KeepsFiles):
+            self.widget.keep(checked.name, checked.content)

@@ -23,6 +23,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import PlainInMigrations
+from cluster_portal.base.uploads.fields import set_outcome
 
 logger = logging.getLogger(__name__)
 
@@ -133,6 +134,7 @@ class NoStorageMiddleware(MiddlewareMixin):
         for _field, uploads in request.FILES.lists():
             for upload in uploads:
                 upload.file = UnstoredContent()
+                set_outcome(upload, None)
         return match.func(request, *match.args, **match.kwargs)
 
 
