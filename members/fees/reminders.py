@@ -60,8 +60,8 @@ class Debtor:
         return self.can_be_reminded
 
 
-def fees_not_reminded_lately(year: int | None = None) -> FeeQuerySet:
-    return _without_reminded_members(overdue_fees_to_remind_of(year))
+def fees_not_reminded_lately() -> FeeQuerySet:
+    return _without_reminded_members(overdue_fees_to_remind_of())
 
 
 def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:

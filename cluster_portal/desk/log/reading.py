@@ -11,6 +11,7 @@ from datetime import date, datetime
 from typing import TYPE_CHECKING, Any
 
 from django.contrib.admin.models import LogEntry
+from django.contrib.contenttypes.models import ContentType
 from django.db.models import F, Field, Model, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast
 
@@ -50,7 +51,9 @@ def read_page(
     Only the models in `admins` are included, without the records that `hidden` selects. The optional filters are the
     user (`by`), a model or a record (`of`) and a range of dates.
     """
-    trails = [admin_log_trail(model) for model in admins]
+    # Most models have no entry in the admin's log, and each trail's query takes long to build.
+    logged = set(LogEntry.objects.order_by().values_list("content_type", flat=True).distinct())
+    trails = [admin_log_trail(model) for model in admins if ContentType.objects.get_for_model(model).pk in logged]
     trails += [trail for trail in TRAILS if trail.record_model in admins]
     if hidden:
         trails = [_exclude_hidden_records(trail, hidden.get(trail.record_model)) for trail in trails]

@@ -135,7 +135,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 
 def _count_members_to_remind(year: int, *, has_questions: bool) -> int:
     """Count the members that need a reminder. One whose payment may be among the open questions does not."""
-    member_pks = set(fees_not_reminded_lately(year).values_list("member", flat=True))
+    member_pks = set(fees_not_reminded_lately().filter(year__lte=year).order_by().values_list("member", flat=True))
     if has_questions:
         member_pks -= unanswered_credits_by_member(member_pks).keys()
     return len(member_pks)
