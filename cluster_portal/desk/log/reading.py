@@ -140,7 +140,10 @@ def _row_keys_newest_first(
     trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
     """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
-    all_rows: QuerySet = LogEntry.objects.none().union(*_key_queries_per_trail(trails, by, of, since, until), all=True)
+    queries = _key_queries_per_trail(trails, by, of, since, until)
+    if not queries:
+        return LogEntry.objects.none()
+    all_rows: QuerySet = LogEntry.objects.none().union(*queries, all=True)
     return all_rows.order_by("-log_at", "-log_trail", "-log_key")
 
 
