@@ -79,13 +79,13 @@ def _vote_success_message(choices: list[str]) -> str:
 
     Each choice has its own sentence, because the choice's label would not fit grammatically into a shared one.
     """
+    if len(choices) > 1:
+        return gettext("You have voted. Thank you.")
     if choices == [Vote.Choice.FOR]:
         return gettext("You voted in favour. Thank you.")
     if choices == [Vote.Choice.AGAINST]:
         return gettext("You voted against. Thank you.")
-    if choices == [Vote.Choice.ABSTAIN]:
-        return gettext("You abstained. Thank you.")
-    return gettext("You have voted. Thank you.")
+    return gettext("You abstained. Thank you.")
 
 
 def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:

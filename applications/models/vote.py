@@ -166,6 +166,7 @@ class Vote(models.Model):
 
     @property
     def choice_per_decision(self) -> list[str]:
+        """Return the vote as a list, even for one decision. Read this rather than `choice` or `choices`."""
         return as_choices(self.answer)
 
     def get_choice_display(self) -> str:  # type: ignore[no-redef]

@@ -61,11 +61,12 @@ def _describe_majority(majority: str, entitled: int) -> str:
 
 def describe_outcome(question: Question) -> str:
     """Say plainly how the vote has ended, as a heading without a full stop. Return an empty string until it has."""
-    if question.decisions and question.status in (Question.Status.APPROVED, Question.Status.REJECTED):
-        numbers = {"passed": question.passed_count, "total": len(question.decisions)}
-        return _("%(passed)d of %(total)d decisions passed") % numbers
-    if question.decisions and question.status == Question.Status.LAPSED:
-        return _("There was no quorum, so nothing was decided")
+    if question.decisions:
+        if question.status in (Question.Status.APPROVED, Question.Status.REJECTED):
+            numbers = {"passed": question.passed_count, "total": len(question.decisions)}
+            return _("%(passed)d of %(total)d decisions passed") % numbers
+        if question.status == Question.Status.LAPSED:
+            return _("There was no quorum, so nothing was decided")
     outcomes: dict[str, str] = {
         Question.Status.APPROVED: _("The decision passed"),
         Question.Status.REJECTED: _("The decision did not pass"),

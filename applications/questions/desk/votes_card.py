@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from operator import attrgetter
 
 from django.db.models import FilteredRelation, Q
-from django.db.models.functions import Coalesce
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
@@ -31,7 +30,7 @@ class MemberRow:
     company_code: str
     number: int
     status: str
-    first_choice: str | None
+    choice: str | None
     manner: str | None
     comment: str | None
     is_disputed: bool
@@ -45,21 +44,22 @@ def load_member_rows(ballot: Ballot) -> list[MemberRow]:
     """Return a row for each entitled member, in directory order."""
     members = Member.with_mistakes.filter(ballots=ballot).annotate(
         vote=FilteredRelation("votes", condition=Q(votes__ballot=ballot)),
-        first_choice=Coalesce("vote__choices__0", "vote__choice"),
         is_disputed=Q(vote__objected_at__isnull=False),
     )
     of_member = ("pk", "name", "company_code", "number", "status")
-    of_vote = ("first_choice", "vote__manner", "vote__comment", "is_disputed")
+    of_vote = ("vote__choice", "vote__manner", "vote__comment", "is_disputed")
     return [MemberRow(*values) for values in members.values_list(*of_member, *of_vote)]
 
 
 def tally_rows(ballot: Ballot, rows: list[MemberRow]) -> Tally:
-    """Return the same as `Ballot.tally`, which counts the first decision."""
+    """Count the votes as closing the ballot would."""
+    if ballot.decisions:
+        return ballot.tally()
     return tally_votes(
         founders=len(rows),
-        choices=[row.first_choice for row in rows if row.first_choice and row.is_counted],
+        choices=[row.choice for row in rows if row.choice and row.is_counted],
         quorum=ballot.rule.quorum,
-        threshold=ballot.majorities[0],
+        threshold=ballot.rule.threshold,
         quorum_is_exclusive=ballot.rule.quorum_is_exclusive,
     )
 

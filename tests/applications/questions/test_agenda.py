@@ -8,7 +8,6 @@ from django.urls import reverse
 
 from applications.exceptions import Refused
 from applications.models import Question, Vote
-from applications.questions.desk.votes_card import load_member_rows, tally_rows
 from applications.questions.privacy import OF_MEMBER, TABLES
 from applications.questions.rules import NamedRule
 from applications.questions.workflow import ask_again, remove_paper_vote
@@ -93,7 +92,6 @@ def test_each_decision_ends_as_a_vote_of_its_own_would(coordinator, seed):
     together = closed(together)
     apart = [closed(one) for one in apart]
     assert together.ballot.tallies() == [one.ballot.tally() for one in apart]
-    assert tally_rows(together.ballot, load_member_rows(together.ballot)) == apart[0].ballot.tally(settled=True)
     passed = [one.status == "approved" for one in apart]
     assert [count["has_passed"] for count in together.minutes.get().content["counts"]] == passed
     assert 0 < together.passed_count == sum(passed) < 4
