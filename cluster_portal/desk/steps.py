@@ -111,7 +111,7 @@ class Step(OptimisticLockForm, Generic[RecordT]):
 
     @classmethod
     def upload_fields(cls) -> Mapping[str, forms.Field]:
-        """Return the fields whose uploads are checked before the record is locked."""
+        """Return the fields for `check_uploads`, which runs before the lock. Override this for a nested form."""
         return cls.base_fields
 
     def state(self) -> str:

@@ -55,6 +55,9 @@ def resize_to_png(upload: File) -> ContentFile:
     if (upload.size or 0) > settings.LOGO_MAX_BYTES:
         params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
         raise forms.ValidationError(_("The file is larger than %(max)d MB."), code="too_big", params=params)
-    small = reencode_in_sandbox(upload.read(), settings.LOGO_MAX_BYTES, LOGO_SIDE)
+    return as_logo_file(reencode_in_sandbox(upload.read(), settings.LOGO_MAX_BYTES, LOGO_SIDE))
+
+
+def as_logo_file(png: bytes) -> ContentFile:
     # Browsers cache a logo by its file name, so each one gets a new name.
-    return ContentFile(small, name=f"{uuid4().hex}.png")
+    return ContentFile(png, name=f"{uuid4().hex}.png")

@@ -18,7 +18,7 @@ from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
-from members.organisation.logo import LOGO_HINT, LogoField, resize_to_png
+from members.organisation.logo import LOGO_HINT, LogoField, as_logo_file, resize_to_png
 from news.new_member_post import AnnouncementTexts, new_member_post_titles
 
 OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
@@ -88,7 +88,11 @@ class AnnouncementForm(Prompts, forms.Form):
         if cleaned.get("attached_logo") and not cleaned.get("logo"):
             try:
                 with cleaned["attached_logo"].file.open() as picture:
-                    cleaned["logo"] = resize_to_png(picture)
+                    # The applicant's own logo was resized when it was uploaded.
+                    if cleaned["attached_logo"].role == Attachment.Role.LOGO:
+                        cleaned["logo"] = as_logo_file(picture.read())
+                    else:
+                        cleaned["logo"] = resize_to_png(picture)
             except forms.ValidationError as error:
                 self.add_error("attached_logo", error)
             except FileNotFoundError:

@@ -38,9 +38,6 @@ class DocumentsField(UploadField[CheckedFile]):
     def keep(self, name: str, checked: CheckedFile) -> None:
         self.widget.keep(checked.name, checked.content)
 
-    def uploads_to_check(self, uploads: list[UploadedFile]) -> list[UploadedFile]:
-        return uploads
-
     def widget_attrs(self, widget: forms.Widget) -> dict[str, "StrOrPromise"]:
         """Add the message that `sending.js` shows instead of sending too much. A form without a preview replaces it."""
         return {"data-too-much": lazy(_describe_too_much, str)()}

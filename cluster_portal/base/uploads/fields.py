@@ -31,7 +31,11 @@ def set_outcome(upload: UploadedFile, outcome: object) -> None:
 
 
 class UploadField(forms.FileField, Generic[Checked]):
-    """A field for one upload, which cleans to the result of `check`. A subclass for several uses `accept_each`."""
+    """A field for one upload, which cleans to the result of `check`.
+
+    A subclass defines `check`, and usually `keep`. For several files, its widget has `allow_multiple_selected` and its
+    `clean` calls `accept_each`.
+    """
 
     def check(self, upload: UploadedFile) -> Checked:
         """Return what is to be stored, or raise ValidationError. Requests share the field, so do not change it."""
@@ -41,7 +45,8 @@ class UploadField(forms.FileField, Generic[Checked]):
         """Override this to hand an accepted file to a `KeepsFiles` widget, in case the form is shown again."""
 
     def uploads_to_check(self, uploads: list[UploadedFile]) -> list[UploadedFile]:
-        return uploads[-1:]
+        """Return those that the form uses. Of a kept file and a new one, a field for one file takes the latter."""
+        return uploads if self.widget.allow_multiple_selected else uploads[-1:]
 
     def to_python(self, data: UploadedFile | None) -> Checked | None:  # type: ignore[override]
         upload = super().to_python(data)

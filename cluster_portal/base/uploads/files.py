@@ -134,6 +134,7 @@ class NoStorageMiddleware(MiddlewareMixin):
         for _field, uploads in request.FILES.lists():
             for upload in uploads:
                 upload.file = UnstoredContent()
+                # Without its earlier outcome, the upload is read again.
                 set_outcome(upload, None)
         return match.func(request, *match.args, **match.kwargs)
 

@@ -5,11 +5,13 @@ from django import forms
 from django.urls import reverse
 from django.utils.datastructures import MultiValueDict
 
+from applications.models import Attachment
 from cluster_portal.base.uploads.fields import UploadField, check_uploads
 from members.models import Mailing
+from members.organisation.logo import resize_to_png
 from tests.support import factories
 from tests.support.applications.desk import record_votes_url, url
-from tests.support.applications.terms import logged_in
+from tests.support.applications.terms import logged_in, take
 from tests.support.locks import watching_locks
 from tests.support.news.posts import ADD
 from tests.support.news.proposals.factories import proposal
@@ -65,3 +67,14 @@ def test_no_upload_is_checked_under_a_lock(desk, coordinator, applicant, founder
                 under_lock.append((page, field))
             offences.clear()
     assert under_lock == []
+
+
+@pytest.mark.django_db
+def test_an_applicants_logo_is_not_checked_again_at_the_admission(desk, coordinator, applicant, founders, monkeypatch):
+    approved = factories.approved(applicant, coordinator, founders)
+    logo = Attachment(application=approved, role=Attachment.Role.LOGO)
+    logo.keep("logo.png", "image/png", resize_to_png(jpeg("green")))
+    with watching_locks(monkeypatch, uploads=True) as offences:
+        take(desk, approved, "admit")
+    with approved.member.logo.open() as stored, logo.file.open() as uploaded:
+        assert (stored.read(), offences) == (uploaded.read(), [])
