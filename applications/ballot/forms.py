@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Recusal, Vote
 from applications.models.question import Decision
+from applications.models.vote import Answer
 from applications.questions.rules import name_majority
 from cluster_portal.base.forms.prompts import Prompts
 from members.models import User
@@ -33,9 +34,11 @@ def ask_each_decision(form: forms.BaseForm, decisions: Sequence[Decision]) -> No
         form.fields[name] = field
 
 
-def read_choices(data: Mapping[str, object], decisions: Sequence[Decision]) -> list[str]:
+def read_answer(data: Mapping[str, object], decisions: Sequence[Decision]) -> Answer:
     """Return the vote in a form's data. It is empty if nothing was chosen."""
-    return [str(data[name]) for name in choice_field_names(decisions) if data.get(name)]
+    if not decisions:
+        return str(data.get("choice", ""))
+    return [str(data[name]) for name in choice_field_names(decisions) if name in data]
 
 
 class BallotForm(Prompts, forms.Form):
@@ -78,7 +81,7 @@ class BallotForm(Prompts, forms.Form):
         self.person = person
         self.newest = earlier.cast_at.isoformat() if earlier else "none"
         if earlier and not self.initial:
-            choices = zip(choice_field_names(decisions), earlier.choice_per_decision, strict=True)
+            choices = zip(choice_field_names(decisions), earlier.choices or [earlier.choice], strict=True)
             self.initial = {**dict(choices), "comment": earlier.comment}
         self.initial = {**self.initial, "seen": self.newest}
 

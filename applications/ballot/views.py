@@ -15,12 +15,13 @@ from applications.ballot.authentication import (
     authenticate_by_log_in,
     authenticate_by_vote_link,
 )
-from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm, read_choices
+from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm, read_answer
 from applications.ballot.paper import BallotPaper
 from applications.ballot.reading import reading_context
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, stored_pdf_if_intact
 from applications.models import Application, Attachment, Ballot, Minutes, Question, Scan, Status, Vote
+from applications.models.vote import Answer
 from applications.permissions import may_see_minutes, may_see_scan
 from applications.questions.page import render_question_page
 from applications.questions.refusals import describe_repeated_press, refuse_ended_link
@@ -52,14 +53,14 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     try:
         paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
-            choices = read_choices(form.cleaned_data, decisions)
+            choice = read_answer(form.cleaned_data, decisions)
             comment = form.cleaned_data["comment"]
             earlier = paper.own_vote
             # Sending the same vote again must not restart the other founders' time to object.
-            if earlier is None or earlier.choice_per_decision != choices or earlier.comment != comment:
+            if earlier is None or earlier.answer != choice or earlier.comment != comment:
                 paper.count_against_rate_limit()
-                voting.cast_vote(paper.subject, paper.person, choices, comment, link=paper.link, member=paper.founder)
-            messages.success(request, _vote_success_message(choices))
+                voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
+            messages.success(request, _vote_success_message(choice))
             closed = Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first()
             # Several decisions have no one outcome, and the next page gives their results.
             if closed and not decisions:
@@ -74,16 +75,16 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     return _render_ballot_page(request, paper, status=422)
 
 
-def _vote_success_message(choices: list[str]) -> str:
+def _vote_success_message(choice: Answer) -> str:
     """Return the success message for a vote.
 
     Each choice has its own sentence, because the choice's label would not fit grammatically into a shared one.
     """
-    if len(choices) > 1:
+    if isinstance(choice, list):
         return gettext("You have voted. Thank you.")
-    if choices == [Vote.Choice.FOR]:
+    if choice == Vote.Choice.FOR:
         return gettext("You voted in favour. Thank you.")
-    if choices == [Vote.Choice.AGAINST]:
+    if choice == Vote.Choice.AGAINST:
         return gettext("You voted against. Thank you.")
     return gettext("You abstained. Thank you.")
 

@@ -86,8 +86,8 @@ class FoundersVote:
 
     def state_on(self, index: int) -> str:
         """Return the `state` on the decision that has this index."""
-        if self.vote and self.is_counted:
-            return self.vote.choice_per_decision[index]
+        if self.vote and self.state == "answered":
+            return self.vote.choices[index]
         return self.state
 
 
@@ -161,11 +161,6 @@ class Ballot(models.Model):
     def decisions(self) -> list[Decision]:
         """Return the decisions of a question that has several, or else an empty list."""
         return self.question.decisions if self.question else []
-
-    @property
-    def majorities(self) -> list[str]:
-        """Return the majority that each decision needs. Every ballot has at least one."""
-        return [decision["majority"] for decision in self.decisions] or [self.rule.threshold]
 
     @property
     def outcome_in_words(self) -> str:
@@ -296,9 +291,10 @@ class Ballot(models.Model):
         return self.tallies(settled=settled)[0]
 
     def tallies(self, *, settled: bool = False) -> list[Tally]:
-        """Return the `tally` of each decision."""
+        """Return the `tally` of each decision, or of the only one."""
         stands = self.stands()
-        return [self._count(stands, index, majority, settled) for index, majority in enumerate(self.majorities)]
+        majorities = [decision["majority"] for decision in self.decisions] or [self.rule.threshold]
+        return [self._count(stands, index, majority, settled) for index, majority in enumerate(majorities)]
 
     def _count(self, stands: list[FoundersVote], index: int, majority: str, settled: bool) -> Tally:
         final_states = []

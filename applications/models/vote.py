@@ -22,19 +22,8 @@ if TYPE_CHECKING:
 
     from applications.models.history_types import VoteHistory
 
-# A vote is a list with a choice for each decision. The verbs and the minutes also allow a lone choice as a string.
+# This is one choice, or a list with a choice for each decision of a written vote that has several.
 Answer = str | list[str]
-
-
-def as_choices(answer: Answer) -> list[str]:
-    return list(answer) if isinstance(answer, list | tuple) else [answer]
-
-
-def choice_columns(choices: list[str]) -> dict[str, Answer]:
-    """Return the values in which a `Vote` stores these choices."""
-    if len(choices) == 1:
-        return {"choice": choices[0]}
-    return {"choices": choices}
 
 
 def workflow_only_write_trigger() -> pgtrigger.Trigger:
@@ -161,13 +150,8 @@ class Vote(models.Model):
 
     @property
     def answer(self) -> Answer:
-        """Return the whole vote, as the minutes store it."""
+        """Return the whole vote, as the verbs take it."""
         return self.choices or self.choice
-
-    @property
-    def choice_per_decision(self) -> list[str]:
-        """Return the vote as a list, even for one decision. Read this rather than `choice` or `choices`."""
-        return as_choices(self.answer)
 
     def get_choice_display(self) -> str:  # type: ignore[no-redef]
         """Replace Django's method, so that every page and email that names a vote names all its answers."""
@@ -181,11 +165,10 @@ class Vote(models.Model):
 
 def describe_answer(answer: Answer, separator: str = "; ") -> str:
     """Return "for", or for several decisions "for – no. 1, 3; against – no. 2"."""
-    choices = as_choices(answer)
-    if len(choices) == 1:
-        return str(Vote.Choice(choices[0]).label)
+    if isinstance(answer, str):
+        return str(Vote.Choice(answer).label)
     return separator.join(
-        f"{choice.label} – {cite_numbers(choice, choices)}" for choice in Vote.CAST if choice in choices
+        f"{choice.label} – {cite_numbers(choice, answer)}" for choice in Vote.CAST if choice in answer
     )
 
 

@@ -109,10 +109,9 @@ class QuestionProcedure(Procedure):
         """Tell each member the result and its own vote, and forget the roll."""
         question = self.question
         emails.recall_emails(question, *emails.ABOUT_OPEN_VOTE)
-        to_members, to_staff = "ballot_result", "voting_closed"
         # A reworded email about one decision would give one count as the whole, so an agenda has its own kinds.
-        if question.decisions:
-            to_members, to_staff = "agenda_result", "agenda_closed"
+        to_members = "agenda_result" if question.decisions else "ballot_result"
+        to_staff = "agenda_closed" if question.decisions else "voting_closed"
         decisions = number_decisions(question, count_decisions(question.ballot))
         stands = question.ballot.stands()
         emails.email_members(question, to_members, stands, minutes=minutes, tally=tally, decisions=decisions)

@@ -7,7 +7,7 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from applications.ballot.forms import read_choices
+from applications.ballot.forms import read_answer
 from applications.ballot.paper import BallotPaper, posted_free_text
 from applications.models import VoteHistory
 from applications.questions.agenda import count_decisions, number_decisions
@@ -58,19 +58,17 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
     since = timezone.now() - SECOND_PRESS_WITHIN
     ballot = paper.subject.ballot
     vote = ballot.votes.filter(founder=paper.founder).first()
-    choices = read_choices(request.POST, ballot.decisions)
+    choice = read_answer(request.POST, ballot.decisions)
     words = posted_free_text(request).split()
     if vote is None:
         earlier = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.founder.pk)
-        if not choices and not words and request.POST.get("seen") in [one.cast_at.isoformat() for one in earlier]:
+        if not choice and not words and request.POST.get("seen") in [one.cast_at.isoformat() for one in earlier]:
             return _("The vote has been withdrawn.")
     elif vote.is_recorded:
-        if vote.objected_at and not choices and vote.objection.split() == words:
+        if vote.objected_at and not choice and vote.objection.split() == words:
             return _("The coordinator is being notified. The recorded vote no longer counts.")
-    elif vote.cast_at > since and vote.voter == paper.person:
-        is_same = vote.choice_per_decision == choices and vote.comment.split() == words
-        if is_same:
-            return _("You have voted. Thank you.")
+    elif vote.cast_at > since and (vote.voter, vote.answer, vote.comment.split()) == (paper.person, choice, words):
+        return _("You have voted. Thank you.")
     return ""
 
 

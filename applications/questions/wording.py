@@ -17,10 +17,10 @@ def describe_what_it_takes(rule: DecisionRule, entitled: int, decisions: Sequenc
     For several `decisions`, each majority is explained once, after the numbers of those that need it.
     """
     numbers = {"entitled": entitled, "needed": rule.votes_for_quorum(entitled)}
-    if decisions:
-        return [_quorum_sentence(rule, needs_everybody=False) % numbers, *_describe_majorities(decisions, entitled)]
-    needs_everybody = rule.threshold == Majority.UNANIMITY
+    needs_everybody = rule.threshold == Majority.UNANIMITY and not decisions
     quorum = _quorum_sentence(rule, needs_everybody) % numbers
+    if decisions:
+        return [quorum, *_describe_majorities(decisions, entitled)]
     majority = _describe_majority(rule.threshold, entitled)
     if needs_everybody:
         # The quorum then decides only how a vote fails, so it must not read as the number to reach.
@@ -61,12 +61,11 @@ def _describe_majority(majority: str, entitled: int) -> str:
 
 def describe_outcome(question: Question) -> str:
     """Say plainly how the vote has ended, as a heading without a full stop. Return an empty string until it has."""
-    if question.decisions:
-        if question.status in (Question.Status.APPROVED, Question.Status.REJECTED):
-            numbers = {"passed": question.passed_count, "total": len(question.decisions)}
-            return _("%(passed)d of %(total)d decisions passed") % numbers
-        if question.status == Question.Status.LAPSED:
-            return _("There was no quorum, so nothing was decided")
+    if question.decisions and question.status in (Question.Status.APPROVED, Question.Status.REJECTED):
+        numbers = {"passed": question.passed_count, "total": len(question.decisions)}
+        return _("%(passed)d of %(total)d decisions passed") % numbers
+    if question.decisions and question.status == Question.Status.LAPSED:
+        return _("There was no quorum, so nothing was decided")
     outcomes: dict[str, str] = {
         Question.Status.APPROVED: _("The decision passed"),
         Question.Status.REJECTED: _("The decision did not pass"),

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from applications import emails
 from applications.exceptions import LinkSpent, NotEntitled, Refused
 from applications.models import Application, Ballot, Recusal, Scan, Status, Subject, Vote
-from applications.models.vote import Answer, as_choices, choice_columns
+from applications.models.vote import Answer
 from applications.procedures import procedure_of
 from applications.vote_links import VoteLink
 from applications.workflow.balloting import OUTCOME_STATUSES, being_counted_message, update_early_closing
@@ -49,19 +49,26 @@ def cast_vote(
     """
     ballot = application.ballot
     founder = require_founder_able_to_vote(ballot, by, link, member)
-    choices = _require_choices(ballot, choice, Vote.CAST, _("Choose for, against or abstain."))
-    vote = write_vote(ballot, founder, by, choices, _voting_manner(link), comment=comment.strip())
+    _check_answer(ballot, choice, Vote.CAST, _("Choose for, against or abstain."))
+    vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return vote
 
 
-def _require_choices(ballot: Ballot, answer: Answer, allowed: Collection[str], prompt: str) -> list[str]:
-    """Return the answer as a list, and refuse anything but one allowed choice for each decision."""
-    choices = as_choices(answer)
-    if len(choices) != len(ballot.majorities) or any(choice not in allowed for choice in choices):
-        raise Refused(_("Choose for, against or abstain for each decision.") if ballot.decisions else prompt)
-    return choices
+def _check_answer(ballot: Ballot, answer: Answer, allowed: Collection[str], prompt: str) -> None:
+    """Refuse anything but one allowed choice for each of the ballot's decisions."""
+    if not ballot.decisions:
+        if answer not in allowed:
+            raise Refused(prompt)
+    elif isinstance(answer, str) or len(answer) != len(ballot.decisions) or not set(answer).issubset(allowed):
+        raise Refused(_("Choose for, against or abstain for each decision."))
+
+
+def _answer_columns(answer: Answer) -> dict[str, Answer]:
+    if isinstance(answer, str):
+        return {"choice": answer}
+    return {"choices": answer}
 
 
 def _voting_manner(link: VoteLink | None) -> Vote.Manner:
@@ -72,7 +79,7 @@ def write_vote(
     ballot: Ballot,
     founder: Member,
     by: User,
-    choices: list[str],
+    choice: Answer,
     manner: str,
     *,
     comment: str = "",
@@ -83,7 +90,7 @@ def write_vote(
     """Save the founder's vote, overwriting every field of an earlier vote, including any objection to it."""
     values = {
         "voter": by,
-        **choice_columns(choices),
+        **_answer_columns(choice),
         "manner": manner,
         "cast_at": timezone.now(),
         "comment": comment,
@@ -232,20 +239,19 @@ def record_votes(
         document = Scan(ballot=ballot)
         document.keep(*scan)
     new_votes = []
-    allowed = procedure_of(application).recordable_choices
-    for founder, answer in choices.items():
+    for founder, choice in choices.items():
         if founder not in recordable:
             raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
-        chosen = _require_choices(ballot, answer, allowed, _("Choose how the founder voted."))
+        _check_answer(ballot, choice, procedure_of(application).recordable_choices, _("Choose how the founder voted."))
         same_vote = earlier_votes.filter(
-            founder=founder, objected_at=None, decided_on=decided_on, reference=reference, **choice_columns(chosen)
+            founder=founder, objected_at=None, decided_on=decided_on, reference=reference, **_answer_columns(choice)
         ).first()
         if same_vote is None:
             vote = write_vote(
                 ballot,
                 founder,
                 by,
-                chosen,
+                choice,
                 Vote.Manner.RECORDED,
                 decided_on=decided_on,
                 reference=reference,

@@ -9,7 +9,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.ballot.forms import ask_each_decision, choice_field_names, read_choices
+from applications.ballot.forms import ask_each_decision, choice_field_names, read_answer
 from applications.desk.steps.recording import StepFromPaper
 from applications.exceptions import Refused
 from applications.models import Question, Vote, VoteHistory
@@ -120,9 +120,9 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
     def take(self, by: User) -> str:
         """Record the vote, and repeat it in the message, so that a slip is noticed."""
         data = self.cleaned_data
-        choices = read_choices(data, self.record.decisions)
-        self.verb(self.record, by, {data["member"]: choices}, data["decided_on"], data["reference"], data["scan"])
-        recorded = {"member": data["member"], "choice": describe_answer(choices)}
+        answer = read_answer(data, self.record.decisions)
+        self.verb(self.record, by, {data["member"]: answer}, data["decided_on"], data["reference"], data["scan"])
+        recorded = {"member": data["member"], "choice": describe_answer(answer)}
         return gettext("%(member)s: the vote “%(choice)s” is recorded.") % recorded
 
 
