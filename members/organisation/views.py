@@ -74,6 +74,7 @@ def member_editor_required(view: View) -> Callable[..., HttpResponse]:
             return _render_edit_forbidden(request, slug)
         if request.method != "POST":
             return view(request, member)
+        # The view runs under the lock, so the uploads of every form behind this decorator are checked here.
         check_uploads(RecordForm.base_fields | GalleryForm.base_fields, request.FILES)
         lock_table(Member)
         if not lock_and_check_may_edit(logged_in_user_or_403(request), member):

@@ -54,7 +54,8 @@ def check_picture_within_limit(files: MultiValueDict[str, UploadedFile], user: U
     if upload and not count_and_check_limit("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
         message = gettext("You have sent many pictures in a short time. Try again in an hour, or do without a picture.")
         set_outcome(upload, ValidationError(message, code="too_many"))
-    check_uploads(ProposalForm.base_fields, files)
+    else:
+        check_uploads(ProposalForm.base_fields, files)
 
 
 def precompute_text_checks(data: QueryDict, stored: Proposal | None) -> None:

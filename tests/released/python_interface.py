@@ -31,6 +31,7 @@ FUNCTIONS = {
     "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
     "cluster_portal.base.text.rendering": ["as_typed"],
     "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
+    "cluster_portal.base.uploads.fields": ["UploadField", "UploadField.check", "UploadField.keep", "check_uploads"],
     "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
     "cluster_portal.base.uploads.photos": ["resize_photo"],
     "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
