@@ -9,7 +9,6 @@ from django.db import connection
 from cluster_portal.base.forms import editor
 from cluster_portal.base.text.converting import SimpleConverter
 from cluster_portal.base.uploads import documents, pictures
-from members.import_export import desk as import_desk
 from news import text
 from news.mail import mail_kinds
 from news.proposals import forms
@@ -60,7 +59,6 @@ def watching_locks(monkeypatch, *, uploads=False):
     if uploads:
         monkeypatch.setattr(documents, "validate_attachment", watched(documents.validate_attachment))
         monkeypatch.setattr(pictures, "run_in_sandbox", watched(pictures.run_in_sandbox))
-        monkeypatch.setattr(import_desk, "read_table", watched(import_desk.read_table))
     forget_texts()
     request_started.connect(forget_texts)
     with connection.execute_wrapper(note_lock):

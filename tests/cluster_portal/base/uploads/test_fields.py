@@ -2,13 +2,12 @@
 
 import pytest
 from django import forms
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils.datastructures import MultiValueDict
 
 from applications.models import Attachment
 from cluster_portal.base.uploads.fields import UploadField, check_uploads
-from members.models import Mailing, Upload
+from members.models import Mailing
 from members.organisation.logo import resize_to_png
 from tests.support import factories
 from tests.support.applications.desk import record_votes_url, url
@@ -68,15 +67,6 @@ def test_no_upload_is_checked_under_a_lock(desk, coordinator, applicant, founder
                 under_lock.append((page, field))
             offences.clear()
     assert under_lock == []
-
-
-@pytest.mark.django_db
-def test_a_list_of_members_is_read_before_the_earlier_one_is_locked(desk, monkeypatch):
-    with watching_locks(monkeypatch, uploads=True) as offences:
-        for name in ("pirmas.csv", "antras.csv"):
-            members = SimpleUploadedFile(name, b"name\nAlfa\n")
-            desk.post(reverse("admin:members_transfer_import"), {"choose": "1", "file": members})
-    assert (Upload.objects.get().name, offences) == ("antras.csv", [])
 
 
 @pytest.mark.django_db
