@@ -77,7 +77,7 @@ class DocumentField(UploadField[CheckedFile]):
         return validate_attachment(upload, takes_office=True)
 
     def uploads_to_check(self, uploads: list[UploadedFile]) -> list[UploadedFile]:
-        """Return none of too many, because `clean` refuses them unread."""
+        """Return nothing if there are too many files, because `clean` then refuses them unread."""
         return uploads if len(uploads) <= settings.ATTACHMENTS_MAX else []
 
     def clean(self, data: _Change, initial: object = None) -> None:
