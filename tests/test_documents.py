@@ -197,7 +197,7 @@ ASVS = """
 12.1.1-3 12.2.1-2 12.3.1-4 13.1.1 13.2.1-5 13.3.1-2 13.4.1-5 14.1.1-2 14.2.1-4 14.3.1-3 15.1.1-3 15.2.1-3
 15.3.1-7 16.1.1 16.2.1-5 16.3.1-4 16.4.1-3 16.5.1-3 17.1.1 17.2.1-4 17.3.1-2
 """
-REASONS = ("Does not apply", "Operator's responsibility", "Accepted risk")
+REASONS = ("Operator's responsibility", "Accepted risk")
 
 
 def requirements() -> set[str]:
@@ -210,14 +210,18 @@ def requirements() -> set[str]:
     return found
 
 
-def rows() -> dict[str, list[str]]:
-    """Return the cells of the ASVS table by row number. A row may cover a whole section or chapter."""
-    lines = re.findall(r"^\| (\d[\d.]*) \|(.*)\|$", DOCUMENTS["docs/asvs.md"], re.M)
-    return {number: [cell.strip() for cell in cells.split("|")] for number, cells in lines}
+def rows() -> list[tuple[str, list[str]]]:
+    """Return each number in the ASVS tables with the other cells of its row. It may stand for a section or chapter."""
+    lines = re.findall(r"^\| (\d[\d., ]*) \|(.*)\|$", DOCUMENTS["docs/asvs.md"], re.M)
+    return [
+        (number, [cell.strip() for cell in cells.split("|")])
+        for numbers, cells in lines
+        for number in numbers.split(", ")
+    ]
 
 
 def test_every_requirement_of_asvs_is_answered():
-    answered = tuple(rows())
+    answered = [number for number, _cells in rows()]
     assert [
         one for one in requirements() if sum(one == row or one.startswith(f"{row}.") for row in answered) != 1
     ] == []
@@ -226,7 +230,12 @@ def test_every_requirement_of_asvs_is_answered():
 
 def test_what_is_called_met_is_proved():
     rules = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["ruff"]["lint"]["select"]
-    for number, (_asks, how, proof) in rows().items():
+    not_applicable = DOCUMENTS["docs/asvs.md"].partition("## Requirements that do not apply")[2]
+    for number, cells in rows():
+        if len(cells) == 1:
+            assert f"| {cells[0]} |" in not_applicable, number
+            continue
+        _asks, how, proof = cells
         if not proof:
             assert how.startswith(REASONS), number
             continue
