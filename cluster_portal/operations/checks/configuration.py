@@ -29,7 +29,7 @@ def purpose() -> Finding:
     enabled = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
     if not enabled and settings.TRIAL and not is_local_site():
         found = f"a trial serves {settings.SITE_URL}: it makes no backups"
-        return warning_finding(found, "install the portal on a server, or set TRIAL=0 if this is one")
+        return warning_finding(found, "open Settings → Move to a server at the desk, and follow its steps")
     if not enabled:
         return ok_finding("neither DEBUG nor DEMO is on")
     if is_local_site():
