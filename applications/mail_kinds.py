@@ -507,10 +507,10 @@ KINDS = [
         ),
     ),
     _define_mail_kind("record_taken_back", _("To founders: a recorded decision is cancelled"), MEETING, RECORDED_BY),
-    EmailKind("applications/emails/rule_changed", _("To founders: the decision rule has changed"), (RULE, CHANGED_BY)),
+    EmailKind("applications/emails/rule_changed", _("To founders: the joining rules have changed"), (RULE, CHANGED_BY)),
 ]
 TOPICS: Topics = {
     "application": (_("Application"), Application),
     "meeting": (_("Meeting"), Meeting),
-    "rule": (_("Decision rule"), None),
+    "rule": (_("Joining rules"), None),
 }

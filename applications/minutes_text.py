@@ -108,9 +108,9 @@ def describe_event(event: MinutesData) -> str:
             Ballot.Outcome.INQUORATE: _("Voting closed without a quorum."),
         }[event["outcome"]]
     if event["event"] == "voter_appointed":
-        return _("%(person)s was appointed to vote for the founder “%(founder)s”.") % event
+        return _("%(person)s was appointed to vote on behalf of the founder “%(founder)s”.") % event
     if event["event"] == "voter_removed":
-        return _("%(person)s no longer votes for the founder “%(founder)s”.") % event
+        return _("%(person)s no longer votes on behalf of the founder “%(founder)s”.") % event
     if event["event"] == "member_inactive":
         return _("%(member)s is no longer an active member, and cannot vote.") % {"member": event["founder"]}
     if event["event"] == "member_active":

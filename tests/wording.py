@@ -68,6 +68,7 @@ LITHUANIAN = {
     r"\bir arba\b": "du sakiniai",
     r"^Vieta skirta$": "registracija patvirtinta",
     r"Užpildyta dalių:": "užpildyta 10 iš 11 dalių",
+    r"[Pp]radė(?:ti|jote) (?:naują |kitą |atskirą )?prašymą": "pildyti prašymą",
 }
 ENGLISH = {
     r"\b[Ee]-mails?\b": "email",
@@ -145,6 +146,9 @@ ENGLISH = {
     r"\b[Yy]ear of foundation\b": "year founded",
     r"Lithuanian letters do not matter": "try a different or shorter word",
     r"Save and go back to the application": "save and continue later",
+    r"\b[Vv]otes? for (?:the|a|that) founder": "vote on behalf of",
+    r"\b[Dd]ecision rule": "joining rules",
+    r"\b(?:is|was|be|been) excluded\b": "expelled",
 }
 
 

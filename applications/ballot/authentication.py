@@ -41,7 +41,7 @@ def voter_required(view: View) -> View:
             if posted_free_text(request):
                 # The user lost the role while the page was open. Show the typed text, so that it is not lost.
                 why = gettext(
-                    "You no longer vote for a founder, so nothing was recorded. If this is a mistake, ask the"
+                    "You no longer vote on behalf of a founder, so nothing was recorded. If this is a mistake, ask the"
                     " coordinator."
                 )
                 return _render_refusal_page(request, why, status=403, no_voter=True)
@@ -96,8 +96,8 @@ def authenticate_by_vote_link(view: View) -> View:
             return _render_refusal_page(
                 request,
                 gettext(
-                    "The person to whom this link was emailed no longer votes for that founder. Another of its voters"
-                    " can vote, unless its membership is suspended or has ended."
+                    "The person to whom this link was emailed no longer votes on behalf of that founder. Another of"
+                    " its voters can vote, unless its membership is suspended or has ended."
                 ),
             )
         refuse_other_user(person, request, posted_free_text(request))

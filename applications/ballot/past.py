@@ -42,5 +42,5 @@ def _endings_in_force(member: Member) -> list[MembershipStep]:
 def _describe_ending(step: MembershipStep) -> str:
     sentence = _("This organisation was a member until %(day)s")
     if step.ending == MembershipStep.Ending.EXCLUDED:
-        sentence = _("This organisation was a member, and was excluded on %(day)s")
+        sentence = _("This organisation was a member, and was expelled on %(day)s")
     return sentence % {"day": date_format(step.day)}

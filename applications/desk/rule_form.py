@@ -177,7 +177,7 @@ class DecisionRuleForm(EditForm):
         if self.changes_body:
             sentences += [
                 gettext("Pages, emails and new minutes use the new name at once, even for earlier decisions."),
-                gettext("Issued minutes, recorded meetings, published posts and your own texts keep their words."),
+                gettext("Issued minutes, records of meetings, published posts and your own texts keep their words."),
                 gettext("If other organisations sit on the new body, first change that under “Members”."),
                 gettext("The voters are told by email."),
             ]

@@ -294,7 +294,7 @@ FIGURES = [FigureSource(_summarise_open_ballots, DeskArea.APPLICATIONS)]
 
 CHECKLIST = [
     Item(
-        title=_("Adopt the decision rule"),
+        title=_("Adopt the joining rules"),
         why=_(
             "What applicants are asked, who decides, and what remains after approval: keep the default or change it."
         ),

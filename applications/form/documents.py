@@ -58,7 +58,7 @@ class DocumentField(UploadField[CheckedFile]):
 
     def __init__(self, answer: OwnAnswer) -> None:
         hint = _(
-            "Up to %(count)d files of at most %(size)s each: PDF, photographs, Word, Excel, OpenDocument or signed"
+            "Up to %(count)d files of at most %(size)s each: PDF, photographs, Word, Excel, OpenDocument or e-signed"
             " documents (ASiC-E, ADOC)."
         ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
         too_much = describe_too_much_at_once()

@@ -17,7 +17,7 @@ from cluster_portal.base.uploads.documents import SignedDocumentsField
 def signed_papers_field() -> SignedDocumentsField:
     field = SignedDocumentsField(
         label=_("Signed papers"),
-        help_text=_("A scan (PDF), photographs or a signed document (ASiC-E, ADOC), up to 10 MB each."),
+        help_text=_("A scan (PDF), photographs or an e-signed document (ASiC-E, ADOC), up to 10 MB each."),
         required=False,
     )
     field.widget.attrs["data-too-much"] = lazy(describe_too_much_at_once, str)()

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def describe_accepted_files() -> str:
-    hint = gettext("PDF, a picture (PNG, JPEG, WebP) or a signed document (ASiC-E, ADOC), at most %(size)s.")
+    hint = gettext("PDF, a picture (PNG, JPEG, WebP) or an e-signed document (ASiC-E, ADOC), at most %(size)s.")
     return hint % {"size": format_size_limit()}
 
 

@@ -116,7 +116,7 @@ class Ballot(models.Model):
     question = models.OneToOneField(
         Question, models.CASCADE, null=True, blank=True, related_name="ballot", verbose_name=_("written vote")
     )
-    rule = models.ForeignKey(DecisionRule, models.PROTECT, verbose_name=_("decision rule"))
+    rule = models.ForeignKey(DecisionRule, models.PROTECT, verbose_name=_("joining rules"))
     entitled = models.ManyToManyField(Member, related_name="ballots", verbose_name=_("entitled founders"))
     opened_at = models.DateTimeField(_("opened"))
     closes_at = models.DateTimeField(_("closes"))

@@ -118,8 +118,8 @@ class DecisionRule(models.Model):
     objects = AdmissionRules()
 
     class Meta:
-        verbose_name = _("decision rule")
-        verbose_name_plural = _("decision rules")
+        verbose_name = _("joining rules")
+        verbose_name_plural = _("joining rules")
         ordering = ["-id"]
         constraints = [
             models.CheckConstraint(

@@ -67,7 +67,7 @@ def work_out_reach(
 
 def _why_unreachable(member: Member, rights: list[VotingRight], closes_at: datetime, bad_addresses: set[str]) -> str:
     if not rights and member.is_founder:
-        return _("Nobody votes for these founders. Appoint a voter:")
+        return _("Nobody votes on behalf of these founders. Appoint a voter:")
     if not rights:
         return _("No main representative, and no invitation. Staff who work on members can invite one:")
     rights = [right for right in rights if not right.is_self_appointed]
@@ -77,5 +77,5 @@ def _why_unreachable(member: Member, rights: list[VotingRight], closes_at: datet
     if not rights:
         return _("Their new representatives must wait until after the last day:")
     if all(right.role.user.email in bad_addresses for right in rights):
-        return _("Emails to those who vote for these do not arrive:")
+        return _("Emails to those who vote on behalf of these do not arrive:")
     return ""

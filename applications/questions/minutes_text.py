@@ -150,10 +150,10 @@ def _describe_turnout(rule: DecisionRule, numbers: dict[str, int]) -> str:
 def _describe_event(event: MinutesData) -> str:
     """Describe one event of the timeline, with the numbers of the member and the person that it concerns."""
     sentences = {
-        "voter_appointed": _("%(person)s was appointed to vote for %(member)s."),
-        "voter_removed": _("%(person)s no longer votes for %(member)s."),
+        "voter_appointed": _("%(person)s was appointed to vote on behalf of %(member)s."),
+        "voter_removed": _("%(person)s no longer votes on behalf of %(member)s."),
         "representative_appointed": _("%(person)s was appointed main representative of %(member)s."),
-        "address_changed": _("The email address of %(person)s, who votes for %(member)s, was changed."),
+        "address_changed": _("The email address of %(person)s, who votes on behalf of %(member)s, was changed."),
         "member_inactive": _("%(member)s is no longer an active member, and cannot vote."),
         "member_active": _("%(member)s is an active member again."),
         "paper_vote_removed": _("The coordinator removed the paper vote of %(member)s as recorded by mistake."),

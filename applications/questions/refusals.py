@@ -21,7 +21,7 @@ SECOND_PRESS_WITHIN = timedelta(minutes=2)
 
 def refuse_former_voter(request: HttpRequest, *, status: int) -> HttpResponse:
     """Refuse somebody who has lost the right to a ballot paper. The page says nothing about the question."""
-    why = _("You can no longer vote for this organisation here. If this is a mistake, ask the coordinator.")
+    why = _("You can no longer vote on behalf of this organisation here. If this is a mistake, ask the coordinator.")
     return _render(request, {"why": why}, status)
 
 

@@ -124,7 +124,7 @@ def why_no_email_vote(application: Application) -> str:
     if application.meeting_id:
         return _("A meeting has decided on this application.")
     if application.status != Status.VOTING and not DecisionRule.current().has_email_votes:
-        return _("By the decision rule, only a meeting decides on applications.")
+        return _("Under the joining rules, only a meeting decides on applications.")
     return ""
 
 

@@ -67,7 +67,7 @@ def word_content(minutes: Minutes) -> MinutesData:
         },
         "sections": [
             {"heading": _("Considered"), "facts": _applicant_rows(content)},
-            {"heading": _("Decision rule"), "sentences": rule.in_words(numbers["founders"])},
+            {"heading": _("Joining rules"), "sentences": rule.in_words(numbers["founders"])},
             timeline_section(content, describe_event),
             {"heading": _("Founders’ votes"), **_votes_table(content["founders"])},
             totals_section(numbers, recusal_columns, _describe_quorum(numbers)),

@@ -27,7 +27,7 @@ ROLE_LABELS = {
     CONTACT: _("Contact person: your first contact at the member, who needs no account"),
     Role.OWNER.value: _("Main representative: edits the member’s page and decides who acts for it"),
     Role.EDITOR.value: _("Editor: edits the member’s page"),
-    Role.VOTER.value: _("Voter: votes for the founder"),
+    Role.VOTER.value: _("Voter: votes on behalf of the founder"),
 }
 
 

@@ -54,14 +54,16 @@ class AppointVoters(Step):
         contact = EnteredPerson.find(address, founder.contact_name)
         contact.validate_as_voter(founder)
         if any(other != founder and other.contact_email.lower() == address for other in self.founders):
-            message = gettext("%(person)s is the contact person of several founders, but can vote for only one.")
+            message = gettext(
+                "%(person)s is the contact person of several founders, but can vote on behalf of only one."
+            )
             raise ValidationError(message % {"person": contact})
         return contact
 
     def adapt_to(self, user: Account) -> None:
         for founder in self.founders:
             if founder.is_coordinator and not founder.contact_email and isinstance(user, User):
-                hint = gettext("To vote for it yourself, enter %(email)s.") % {"email": user.email}
+                hint = gettext("To vote on its behalf yourself, enter %(email)s.") % {"email": user.email}
                 self.fields[f"email_{founder.pk}"].help_text = hint
 
     def state(self) -> str:
@@ -83,7 +85,7 @@ class AppointVoters(Step):
     def _choose(self, founder: Member, person: EnteredPerson) -> None:
         person.validate_as_voter(founder)
         if person.email in [other.email for other in self.chosen.values()]:
-            raise ValidationError(gettext("A person votes for one founder only, and once."))
+            raise ValidationError(gettext("A person votes on behalf of one founder only, and once."))
         self.chosen[founder] = person
 
     def preview(self) -> Preview:

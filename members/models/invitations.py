@@ -271,7 +271,7 @@ class ForMember(Access):
             if not self.organisation.is_founder:
                 return _("Only a founder has a vote; choose another role.")
             if other := roles.filter(role=Representative.Role.VOTER).select_related("member").first():
-                return _("%(person)s already votes for %(name)s; a person votes for one founder.") % {
+                return _("%(person)s already votes on behalf of %(name)s; a person votes on behalf of one founder.") % {
                     "person": person,
                     "name": other.member,
                 }

@@ -42,7 +42,7 @@ class MembershipStep(models.Model):
 
     class Ending(models.TextChoices):
         LEFT = "left", _("Left the cluster")
-        EXCLUDED = "excluded", _("Excluded from the cluster")
+        EXCLUDED = "excluded", _("Expelled from the cluster")
 
     # The kinds that change the member's status.
     OF_STATUS = (Kind.SUSPEND, Kind.RETURN, Kind.END, Kind.READMIT)
@@ -106,7 +106,7 @@ class MembershipStep(models.Model):
 
     @property
     def label(self) -> str:
-        """Return what happened, such as "Suspended" or "Excluded from the cluster"."""
+        """Return what happened, such as "Suspended" or "Expelled from the cluster"."""
         return self.get_ending_display() or self.get_kind_display()
 
     @property

@@ -55,7 +55,7 @@ class RolesForm(OptimisticLockForm):
 
     role = forms.ChoiceField(label=gettext_lazy("The page of the organisation"), widget=forms.RadioSelect)
     votes = forms.BooleanField(
-        label=gettext_lazy("Votes for the founder"),
+        label=gettext_lazy("Votes on behalf of the founder"),
         required=False,
         help_text=VOTER_ROLE_HINT,
     )

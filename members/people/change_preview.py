@@ -181,7 +181,7 @@ def _describe_vacancies_and_emails(change: PeopleChange) -> Iterator[str]:
         yield _("The member is left without a main representative.")
     if Role.VOTER in changed:
         if not change.future_holders(Role.VOTER):
-            message = _("After this nobody can vote for %(founder)s, until another voter is appointed.")
+            message = _("After this nobody can vote on behalf of %(founder)s, until another voter is appointed.")
             yield message % {"founder": change.member}
         yield _("The founder’s representatives and all voters get an email about the change of voters.")
     if changed - {Role.VOTER}:

@@ -109,7 +109,9 @@ class RepresentativeForm(EditForm):
             if not member.is_founder:
                 self.add_error("role", gettext("Only a founder has a vote; choose another role."))
             elif other := others.select_related("member").first():
-                self.add_error("user", gettext("This person already votes for %(name)s.") % {"name": other.member})
+                self.add_error(
+                    "user", gettext("This person already votes on behalf of %(name)s.") % {"name": other.member}
+                )
         return cleaned
 
     def validate_constraints(self) -> None:
@@ -151,7 +153,7 @@ class RepresentativeFormSet(RecordFormSet, forms.BaseInlineFormSet):
         # The formset is an inline of a user or of a member. Its rows lack that field, so `self.instance` supplies it.
         voter_pks = {(form.cleaned_data.get("user") or self.instance).pk for form in voter_forms}
         if len(voter_pks) < len(voter_forms):
-            raise forms.ValidationError(gettext("A person votes for one founder only, and once."))
+            raise forms.ValidationError(gettext("A person votes on behalf of one founder only, and once."))
         unchanged = {
             form.instance.pk for form in voter_forms if {"role", "user", "member"}.isdisjoint(form.changed_data)
         }

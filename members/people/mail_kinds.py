@@ -86,7 +86,7 @@ def _describe_voter_changes(context: Context) -> str:
         if context["member"].is_active_founder:
             lines.append(str(_("Its voters may vote again: the membership is active.")))
         else:
-            lines.append(str(_("Nobody can vote for it: the membership is suspended or has ended.")))
+            lines.append(str(_("Nobody can vote on its behalf: the membership is suspended or has ended.")))
     if not context["member"].is_founder:
         lines.append(str(_("The member is no longer a founder.")))
     lines += map(_describe_voter_change, context["changes"])
@@ -482,7 +482,7 @@ KINDS = [
     ),
     define_email_kind(
         "members/emails/membership_excluded",
-        _("To a member’s representatives: the member is excluded"),
+        _("To a member’s representatives: the member is expelled"),
         MEMBER,
         DAY,
         text_placeholder("reason", _("the reason"), _("The founders decided so."), "reason", required=True),

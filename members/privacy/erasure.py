@@ -85,10 +85,10 @@ def describe_erasure_effects(user: User) -> list[str]:
         sentences.append(message % {"member": member})
     roles = user.representations.all()
     for role in roles.filter(role=Representative.Role.VOTER):
-        message = _("The account no longer votes for “%(founder)s”: the founders are told by email.")
+        message = _("The account no longer votes on behalf of “%(founder)s”: the founders are told by email.")
         sentences.append(message % {"founder": role.member})
     for founder in founders_losing_last_voter(roles.values_list("pk", flat=True)):
-        message = _("After this nobody can vote for %(founder)s, until another voter is appointed.")
+        message = _("After this nobody can vote on behalf of %(founder)s, until another voter is appointed.")
         sentences.append(message % {"founder": founder})
     sentences += [str(hook.effect) for hook in HOOKS]
     for table in TABLES:

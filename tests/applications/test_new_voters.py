@@ -252,7 +252,7 @@ def test_the_minutes_name_whoever_was_appointed_or_removed_during_the_ballot(fou
     minutes = application.minutes.get()
     for language, expected in (
         ("lt", "vardu balsuoti paskirtas naujas asmuo: Vardenė Naujoji."),
-        ("en", "Vardenė Naujoji was appointed to vote for the founder “Aedilis”."),
+        ("en", "Vardenė Naujoji was appointed to vote on behalf of the founder “Aedilis”."),
     ):
         course = str(build_minutes_text(minutes, language)["sections"][2])
         assert expected in course

@@ -57,7 +57,7 @@ def test_a_rejected_organisation_applies_again_with_its_old_data(person, applica
     page = person(applicant.email, width=360)
     page.goto(rejected.get_absolute_url())
     expect(page.locator("main blockquote")).to_have_text("Dar nieko negaminate.")
-    page.get_by_role("link", name="Pradėti naują prašymą su šiais duomenimis").click()
+    page.get_by_role("link", name="Pildyti naują prašymą pagal šiuos duomenis").click()
     page.fill("[name=first_name]", "Rasa")
     page.fill("[name=last_name]", "Vadovė")
     page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()

@@ -28,7 +28,9 @@ from members.models import Member, User
 
 def describe_other_way() -> str:
     """Return the line that keeps the coordinator from using a vote by email for what a meeting decides."""
-    other_way = why_no_meetings() or gettext("Where a meeting decides, use “Record a meeting” and open no vote.")
+    other_way = why_no_meetings() or gettext(
+        "Where a meeting decides, use “Record a meeting’s decisions” and open no vote."
+    )
     return gettext("Once a vote is open, only that vote decides the application.") + " " + other_way
 
 

@@ -39,7 +39,7 @@ class LetterForm(Prompts, forms.ModelForm):
     received_on = date_picker_field(label=_("Day received"), validators=[day_until_now])
     document = SignedDocumentsField(
         label=_("The letter"),
-        help_text=_("PDFs, photos or signed documents. Save an email as PDF. Those who decide will read them."),
+        help_text=_("PDFs, photos or e-signed documents. Save an email as PDF. Those who decide will read them."),
     )
     contact_name = forms.CharField(label=_("Contact person"))
     offers = TagsField(label=_("Offers"), required=False, help_text=OFFERS_HINT)

@@ -46,7 +46,7 @@ class _StepWithMinutes(Step[RecordT]):
     )
     scan = CheckedFileField(
         label=_("Scan of the minutes (optional)"),
-        help_text=_("One PDF, picture or signed document. The voters can open it, but applicants cannot."),
+        help_text=_("One PDF, picture or e-signed document. The voters can open it, but applicants cannot."),
         required=False,
     )
 
@@ -66,7 +66,7 @@ class AgendaItem(NamedTuple):
 class RecordMeeting(_StepWithMinutes[Meeting]):
     """Record one meeting on all the applications that wait. Its `record` is an empty `Meeting`."""
 
-    title = _("Record a meeting")
+    title = _("Record a meeting’s decisions")
     template = "admin/applications/application/meeting.html"
     prompts = {"day": _("Enter the day of the meeting.")}
 
@@ -97,7 +97,7 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
         if message := meetings.why_no_meetings():
             return [message]
         if not self.agenda:
-            return [gettext("No application waits for a decision.")]
+            return [gettext("No application is waiting for a decision.")]
         if self.chosen and all(item.application.meeting_id for item in self.chosen):
             return [
                 gettext(
@@ -150,7 +150,9 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
     def take(self, by: User) -> str:
         data = self.cleaned_data
         meetings.record_meeting(self.outcomes, by, data["day"], data["number"], data["scan"])
-        return gettext("The meeting is recorded. No applicant has been emailed yet: open each application.")
+        return gettext(
+            "The meeting’s decisions are recorded. No applicant has been emailed yet: open each application."
+        )
 
     def back_url(self) -> str:
         return reverse("admin:applications_application_open")
@@ -196,11 +198,11 @@ class TakeBackRecord(ApplicationStep):
     verb = meetings.take_back_record
     is_rare = True
     title = _("Cancel the recorded decision")
-    done = _("The record is cancelled. The application waits for a decision again.")
+    done = _("The record is cancelled. The application is waiting for a decision again.")
 
     def preview(self) -> Preview:
         sentences = [
-            gettext("This application waits for a decision again. The meeting’s other decisions stay."),
+            gettext("This application will be waiting for a decision again. The meeting’s other decisions stay."),
             gettext("The history keeps both the record and its cancellation."),
         ]
         if Progress(self.record).was_told:

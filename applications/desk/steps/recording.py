@@ -61,7 +61,7 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
         """
         super().__init__(*args, **kwargs)
         self.fields["scan"].help_text = gettext(
-            "PDF, picture or signed document, at most %(size)s. The coordinator and the founders can open it."
+            "PDF, picture or e-signed document, at most %(size)s. The coordinator and the founders can open it."
         ) % {"size": format_size_limit()}
         self.stands: list[FoundersVote] = []
         # A stale page may be submitted for an application that has no ballot.

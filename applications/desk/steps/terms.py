@@ -46,7 +46,7 @@ class SendTerms(ApplicationStep, PapersForm):
         "answer_by": _("Enter the last day for the answer."),
     }
 
-    reason = textarea_field(_("Why do you ask again?"), READ_AS_TYPED, WORDS_LENGTH_MAX, rows=3)
+    reason = textarea_field(_("Why are you asking again?"), READ_AS_TYPED, WORDS_LENGTH_MAX, rows=3)
     asks_fee, asks_papers = forms.fields_for_model(AdmissionTerms, ["asks_fee", "asks_papers"]).values()
     answer_by = date_picker_field(label=_("The last day"), validators=[joining.validate_answer_deadline])
     words = textarea_field(_("Explanation (optional)"), READ_AS_TYPED, WORDS_LENGTH_MAX, required=False)
@@ -72,8 +72,8 @@ class SendTerms(ApplicationStep, PapersForm):
         else:
             del self.fields["asks_fee"]
         self.initial["answer_by"] = timezone.localdate() + timedelta(days=days)
-        hint = gettext("Check it against your rules. The decision was taken on %(day)s.")
-        self.fields["answer_by"].help_text = hint % {"day": short_date(timezone.localdate(application.decided_at))}
+        hint = gettext("Check it against your rules. The decision was taken on %(when)s.")
+        self.fields["answer_by"].help_text = hint % {"when": short_date(timezone.localdate(application.decided_at))}
         if progress.was_told and progress.includes_papers:
             self.offer_papers(application.papers_to_sign)
         elif needs_papers(application):

@@ -90,7 +90,7 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
         self.order_fields(["member", *choice_field_names(record.decisions)])
         self.fields["member"].help_text = gettext("Only active members that have not voted in the portal are listed.")
         self.fields["reference"].help_text = gettext("For example, “The director’s letter no. 12”.")
-        limits = gettext("PDF, picture or signed document, at most %(size)s.")
+        limits = gettext("PDF, picture or e-signed document, at most %(size)s.")
         self.fields["scan"].help_text = limits % {"size": format_size_limit()}
 
     def list_offered_stands(self) -> list[FoundersVote]:

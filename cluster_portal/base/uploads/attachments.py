@@ -50,13 +50,13 @@ class CheckedFile(NamedTuple):
 _EDITABLE = gettext_lazy("“%(name)s” is a document that can still be changed. Save it as PDF and attach that.")
 _NOT_FOR_POSTS = gettext_lazy("“%(name)s” is a kind of file that is not accepted. Save it as PDF, DOCX, XLSX or PPTX.")
 _NOT_FOR_APPLICATIONS = gettext_lazy(
-    "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or a signed document "
-    "(ASiC-E, ADOC)."
+    "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or an e-signed "
+    "document (ASiC-E, ADOC)."
 )
 # The error messages, by the exit status of `inspection.py`.
 _REFUSALS = {
     inspection.TOO_MUCH: gettext_lazy(
-        "“%(name)s” contains more than a signed document. Attach the documents themselves as PDF."
+        "“%(name)s” contains more than an e-signed document. Attach the documents themselves as PDF."
     ),
     inspection.ARCHIVE: gettext_lazy("“%(name)s” is an archive. Attach the files themselves, one at a time."),
     inspection.DAMAGED: gettext_lazy(

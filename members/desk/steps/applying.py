@@ -99,7 +99,7 @@ def describe_invalid_step_date(member: Member, kind: str, day: date, ending: str
     today = timezone.localdate()
     if ending == MembershipStep.Ending.EXCLUDED and day > today:
         # The member could call it off, as it can a notice of its own.
-        return _("A member cannot be excluded in advance. Choose today or an earlier day.")
+        return _("A member cannot be expelled in advance. Choose today or an earlier day.")
     if ending == MembershipStep.Ending.LEFT or pending_departure(member, kind):
         if day > today + Departure.AHEAD:
             return _("Choose a day no later than a year from now.")

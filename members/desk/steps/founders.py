@@ -48,7 +48,7 @@ class MakeFounder(FounderStatusStep):
                 "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it"
                 " opened."
             ),
-            _("In written votes, its voters vote for it instead of its main representatives."),
+            _("In written votes, its voters vote on its behalf instead of its main representatives."),
             _("The pages, the directory and the open data name it as a founder."),
             _("It can vote only through a person who has the role of voter."),
             _("The change is kept in the member’s history with your name, and can be undone."),
@@ -100,7 +100,7 @@ class RevokeFounderStatus(FounderStatusStep):
             message = _("%(person)s stays its contact person, and becomes an editor of its page to keep access.")
             sentences.append(message % {"person": contact})
         sentences += [
-            _("In written votes, its main representatives vote for it instead of its voters."),
+            _("In written votes, its main representatives vote on its behalf instead of its voters."),
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
                 "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"

@@ -159,7 +159,7 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         label=gettext_lazy("How the membership ends"),
         choices=[
             (Ending.LEFT, gettext_lazy("The member leaves of its own accord")),
-            (Ending.EXCLUDED, gettext_lazy("The member is excluded")),
+            (Ending.EXCLUDED, gettext_lazy("The member is expelled")),
         ],
         required=False,
         widget=forms.RadioSelect,

@@ -26,7 +26,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
         (
             [("end", 1, "excluded"), ("readmit", 2, ""), ("end", 3, "")],
             [
-                "This organisation was a member, and was excluded on 1 May 2022",
+                "This organisation was a member, and was expelled on 1 May 2022",
                 "This organisation was a member until 3 May 2022",
             ],
         ),

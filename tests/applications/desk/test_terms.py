@@ -107,7 +107,7 @@ def test_the_last_day_is_chosen_beside_the_day_of_the_decision(asked, desk):
     decided_at = timezone.now() - timedelta(days=5)
     Application.objects.update(decided_at=decided_at)
     assert (
-        f"Sprendimas priimtas {short_date(timezone.localdate(decided_at))}" in desk.get(url(asked, "send_terms")).text
+        f"Sprendimas priimtas {short_date(timezone.localdate(decided_at))}." in desk.get(url(asked, "send_terms")).text
     )
 
 

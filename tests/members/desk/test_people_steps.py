@@ -161,7 +161,7 @@ def test_the_successor_takes_over_every_role_and_waits_to_vote(desk, alfa, addre
 def test_the_preview_says_what_is_vacant_without_a_successor(desk, alfa):
     represent(alfa, "owner", "voter")
     said = take(desk, alfa, "person_left", roles=["contact", "owner", "voter"])
-    assert "nobody can vote for Alfa" in said
+    assert "nobody can vote on behalf of Alfa" in said
     assert "without a main representative" in said
     assert contacts_of(alfa) == []
 
@@ -192,7 +192,7 @@ def test_slips_are_refused(desk, alfa):
         ("person_left", {"name": "Jonas", "roles": "owner"}, "Enter the successor’s email"),
         ("person_left", {"email": JONAS}, "at least one role"),
         ("person_left", {"email": ONA, "roles": "owner"}, "has an account with this address"),
-        ("add_person", {"email": voter.email, "roles": "voter"}, "already votes for Beta"),
+        ("add_person", {"email": voter.email, "roles": "voter"}, "already votes on behalf of Beta"),
         ("change_role", {"roles": "contact"}, "needs a role besides"),
     ]
     for step, typed, error in slips:

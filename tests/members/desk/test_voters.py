@@ -67,7 +67,7 @@ def test_the_contact_of_two_founders_votes_for_the_one_that_is_chosen(desk):
     assert "one founder only" in desk.post(PAGE, data | dict.fromkeys(fields, "ona@example.org")).text
     assert not User.objects.filter(email="ona@example.org").exists()
     assert "Still without a voter: Beta." in desk.post(PAGE, data | {fields[0]: "ona@example.org"}, follow=True).text
-    assert "already votes for Alfa" in desk.post(PAGE, {fields[1]: "ona@example.org"}).text
+    assert "already votes on behalf of Alfa" in desk.post(PAGE, {fields[1]: "ona@example.org"}).text
     assert voters() == {"Alfa": "ona@example.org"}
 
 

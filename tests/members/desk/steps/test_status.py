@@ -35,7 +35,7 @@ def test_a_member_leaves_from_a_day_for_a_reason_and_its_people_get_the_email_th
     assert "Bendrovė likviduota.\n" not in preview
     assert preview.count("Bendrovė likviduota.") == 2
     assert "&gt; Bendrovė" not in preview
-    assert "is no longer a member of the cluster from 14 May 2024" in preview
+    assert "ceased to be a member of the cluster on 14 May 2024" in preview
     assert (Member.objects.get(pk=alfa.pk).status, OutgoingMail.objects.count()) == ("active", 0)
     desk.post(step(alfa, "end"), typed)
     recorded = MembershipStep.objects.get()
