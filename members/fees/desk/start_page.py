@@ -99,7 +99,7 @@ WAITING = [
         row_title=_("Calculate the fees for %(name)s"),
         describe=lambda row: gettext("You can check and change each amount before any notice is sent."),
         icon="euro",
-        button=pgettext_lazy("to do", "Propose"),
+        button=pgettext_lazy("to do", "Calculate…"),
         area=DeskArea.FEES,
     ),
     Source(

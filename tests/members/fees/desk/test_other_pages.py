@@ -80,6 +80,7 @@ def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     year = timezone.localdate().year
     members = [factories.member(), factories.member()]
     assert [url for url, _line in to_dos(desk)] == [reverse("admin:fees-propose", args=[year])]
+    assert "Calculate…" in markup(desk.get("/admin/"))
     late, due = fee(members[0]), fee(members[1], "300")
     assert to_dos(desk) == [(reverse("admin:fees-notices", args=[year]), "2 members · €900")]
     notice(late, due_in=-1)
