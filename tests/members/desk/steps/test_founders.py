@@ -113,6 +113,17 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
     assert Member.objects.get(pk=coordinator.pk).is_founder is False
 
 
+@pytest.mark.parametrize("body", ["founders", "board", "council"])
+def test_the_about_page_does_not_pass_the_remaining_founders_off_as_all(client, settings, founders, body):
+    settings.ADMITTING_BODY = body
+    former = founders[0]
+    Member.objects.filter(pk=former.pk).update(status=Member.Status.FORMER)
+    about = markup(client.get("/apie/"))
+    assert former.name not in about
+    # Nobody takes a board or a council for those who formed the cluster.
+    assert ("kurie šiuo metu dalyvauja klasterio veikloje" in about) == (body == "founders")
+
+
 @pytest.mark.slow
 def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_now(desk, founders):
     member = factories.member("Naujoji")
