@@ -25,7 +25,7 @@ from cluster_portal.base.uploads.sandbox import run_in_sandbox
 from members.directory.export import unescape_formula
 from members.import_export import workbook_parser
 from members.import_export.column_titles import COLUMNS, column_for_title, normalise_title
-from members.import_export.rows import LEGAL_FORM, NON_MEMBERS, Line
+from members.import_export.rows import LEGAL_FORM, LETTER, NON_MEMBERS, RUNNING_NUMBER, Line
 
 ROWS_MAX = 10_000
 COLUMNS_MAX = 100
@@ -61,7 +61,7 @@ YEAR = re.compile(r"(?<![0-9])20[0-9]{2}(?![0-9])")
 COLUMN_PATTERNS = {
     "contact_email": re.compile(r"\S+@\S+"),
     "company_code": re.compile(r"[0-9]{9}"),
-    "nr": re.compile(r"[0-9]{1,4}\.?"),
+    "nr": RUNNING_NUMBER,
     "contact_phone": re.compile(r"[+(]?[0-9][0-9 ()-]{6,}"),
     "name": re.compile(r".*[^\W\d].*"),
 }
@@ -313,7 +313,7 @@ def columns_named_by(cells: list[str]) -> list[str | None]:
 
 def first_column_is_numbering(rows: list[Row]) -> bool:
     """Return whether every row with several cells starts with a running number such as "12."."""
-    return all(COLUMN_PATTERNS["nr"].fullmatch(cells[0]) for _line, cells in rows if len(cells) > 1)
+    return all(RUNNING_NUMBER.fullmatch(cells[0]) for _line, cells in rows if len(cells) > 1)
 
 
 def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
@@ -342,11 +342,27 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
             if index == found_index or (index == found_index - 1 and len(header) == 2)
         ]
         start, header = max(overlapping, key=known_title_count)
+    elif heading_length := count_heading_rows(top_rows):
+        start, header = candidates[heading_length]
     elif looks_like_data(top_rows[0]):
         return guess_titles([cells for _line, cells in rows]), [], rows
     else:
         start, header = candidates[0]
     return join_header_rows(*header), header[-1], rows[start + len(header) :]
+
+
+def count_heading_rows(rows: list[list[str]]) -> int:
+    """Return how many rows of a heading stand above a header with only one known title, or 0 if there are none."""
+    for index, cells in enumerate(rows):
+        # A merged cell repeats its text, so distinct texts are counted.
+        texts = set(cells) - {""}
+        if len(texts) > 1 and count_known_titles(cells) and not looks_like_data(cells):
+            return index
+        # A heading has one text, and perhaps a date or a label such as „Parengė:“ beside it.
+        worded = [text for text in texts if LETTER.search(text) and not text.endswith(":")]
+        if len(worded) > 1:
+            break
+    return 0
 
 
 def looks_like_data(cells: list[str]) -> bool:

@@ -91,6 +91,10 @@ VOID_RECORD = re.compile(r"per klaidą|by mistake|prijungtas prie kito|merged in
 EMAIL = re.compile(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]")
 FAX = re.compile(r"\b(faks|fax)", re.IGNORECASE)
 LETTER = re.compile(r"[^\W\d_]")
+RUNNING_NUMBER = re.compile(r"[0-9]{1,4}\.?")
+# A name of up to three words. A remark is longer, or has a colon.
+SHORT_NAME = re.compile(r"[^\s:]+( [^\s:]+){0,2}")
+SHORT_LIST_COLUMNS = 3
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
 Texts = dict[str, str]  # A row's cells by member field.
@@ -136,7 +140,14 @@ def split_member_rows(
         # A row with a member's number is about a member, however little else it has.
         certain = [is_certain or row[0].isdigit() for is_certain, (_line, row) in zip(certain, rows, strict=True)]
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
-    cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
+    usually_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
+    _line, first_row = rows[0]
+    # If the list is numbered or begins with a group's name, a text that stands alone is a heading.
+    is_plain_short_list = (
+        len(titles) <= SHORT_LIST_COLUMNS
+        and not RUNNING_NUMBER.fullmatch(first_row[0])
+        and len(set(first_row) - {""}) > 1
+    )
     status_indexes = _status_indexes(titles)
 
     members: list[tuple[Line, Texts]] = []
@@ -151,6 +162,9 @@ def split_member_rows(
             or HAS_LEFT.search(main_text)
             or any(status_says_left(whole_row[index]) for index in status_indexes)
         )
+        cells_needed = usually_needed
+        if _name_suffices(cells["name"], whole_row[0], is_plain_short_list=is_plain_short_list):
+            cells_needed = 1
         # A merged cell repeats its text, so distinct texts are counted.
         is_heading = len(set(texts)) == 1 and (
             cells_needed > 1 or after_total or HEADING.match(main_text) or NON_MEMBERS.search(main_text)
@@ -178,6 +192,16 @@ def split_member_rows(
         else:
             others.append((line, main_text))
     return members, others
+
+
+def _name_suffices(name: str, first_cell: str, *, is_plain_short_list: bool) -> bool:
+    """Return whether a row is about a member even if it has nothing but this name."""
+    name = name[:TEXT_LENGTH_MAX]
+    if not name or HEADING.match(name) or NON_MEMBERS.search(name):
+        return False
+    if RUNNING_NUMBER.fullmatch(first_cell):
+        return True
+    return is_plain_short_list and SHORT_NAME.fullmatch(name) is not None
 
 
 def find_suspended_lines(titles: Sequence[str], rows: list[tuple[Line, list[str]]]) -> set[Line]:
