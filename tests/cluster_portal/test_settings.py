@@ -265,3 +265,10 @@ def test_what_took_too_long_is_told_in_a_readable_page(client: Client, monkeypat
     client.raise_request_exception = False
     response = client.get("/nariai/?q=metalas")
     assert (response.status_code, "Pabandykite dar kartą" in markup(response)) == (503, True)
+
+
+def test_dbshell_aims_at_the_socket_that_the_url_names(monkeypatch):
+    environment = PRODUCTION | {"DATABASE_URL": "postgres://portal@/portal?host=/nowhere/sockets"}
+    database = loaded(monkeypatch, **environment)["DATABASES"]["default"]
+    arguments, _variables = connection.client.settings_to_cmd_args_env(database, [])
+    assert arguments == ["psql", "-U", "portal", "-h", "/nowhere/sockets", "portal"]
