@@ -9,7 +9,7 @@ from members.models import Member, User
 def founders_voters() -> Finding:
     names = Member.objects.founders().lacking("voter").values_list("name", flat=True)
     if names:
-        problem = f"nobody can vote for {', '.join(names)}"
+        problem = f"nobody can vote on behalf of {', '.join(names)}"
         return warning_finding(problem, "the desk’s start page names them: add their voters there")
     return ok_finding("every founder has a voter")
 

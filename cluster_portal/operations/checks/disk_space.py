@@ -5,6 +5,7 @@ import tempfile
 
 from django.conf import settings
 
+from cluster_portal.base import folders
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 GB = 1024**3
@@ -13,6 +14,9 @@ GB = 1024**3
 def disk() -> Finding:
     """Check that DATA_DIR is writable and has free space. Under 1 GB is a fault, and under 10 % a warning."""
     folder = settings.DATA_DIR
+    if folder == folders.DATA_DIR and not folder.exists():
+        # Without `make run`, only the first upload creates the default folder.
+        folder = next(parent for parent in folder.parents if parent.exists())
     remedy = "make room there: uploads and kept backups grow"
     try:
         with tempfile.TemporaryFile(dir=folder) as file:

@@ -95,6 +95,12 @@ def test_a_folder_that_cannot_be_written_or_is_nearly_full_is_named(settings, tm
     assert is_named(disk_space.disk(), State.FAULT, "cannot be written")
 
 
+def test_the_default_folder_may_be_missing_until_the_first_upload(settings, tmp_path, monkeypatch):
+    settings.DATA_DIR = tmp_path / "share" / "portal"
+    monkeypatch.setattr(disk_space.folders, "DATA_DIR", settings.DATA_DIR)
+    assert is_named(disk_space.disk(), State.OK, f"in {tmp_path}")
+
+
 def test_a_redis_that_refuses_to_write_or_throws_tasks_away_is_named(settings, tmp_path):
     with Broker(tmp_path) as broker:
         settings.REDIS_URL = broker.url
@@ -234,7 +240,7 @@ def test_founders_without_voters_and_demo_accounts_on_a_real_portal_are_named(se
     settings.DEMO = False
     assert (of_members.founders_voters().state, of_members.demo_accounts().state) == (State.OK, State.OK)
     Representative.objects.filter(member=founders[0]).delete()
-    assert is_named(of_members.founders_voters(), State.WARNING, f"nobody can vote for {founders[0].name}")
+    assert is_named(of_members.founders_voters(), State.WARNING, f"nobody can vote on behalf of {founders[0].name}")
     User.objects.filter(pk=factories.person().pk).update(is_demo=True)
     assert is_named(of_members.demo_accounts(), State.FAULT, "1 demo accounts")
 
