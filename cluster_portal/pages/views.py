@@ -30,6 +30,7 @@ def about(request: HttpRequest) -> HttpResponse:
         "pages/about.html",
         {
             "founders": founders,
+            "hides_founders": Member.objects.filter(is_founder=True).count() > len(founders),
             "coordinator": coordinator,
             "areas": Area.objects.all(),
             **decision_rule_context(len(founders)),

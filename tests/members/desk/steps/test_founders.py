@@ -116,6 +116,7 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
 @pytest.mark.parametrize("body", ["founders", "board", "council"])
 def test_the_about_page_does_not_pass_the_remaining_founders_off_as_all(client, settings, founders, body):
     settings.ADMITTING_BODY = body
+    assert "kurie šiuo metu dalyvauja klasterio veikloje" not in markup(client.get("/apie/"))
     former = founders[0]
     Member.objects.filter(pk=former.pk).update(status=Member.Status.FORMER)
     about = markup(client.get("/apie/"))
