@@ -180,11 +180,15 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
         assert "portal resume" in server.run("portal", "rollback", "--yes")
         assert home(server) == released
 
+        # Version 1.6.0 knows its board only from this variable.
+        server.run("sh", "-c", "echo ADMITTING_BODY=board >> /etc/cluster-portal.env")
         # The restored portal has not been resumed, which its health check would report.
         assert server.run("portal", "upgrade", "--anyway", "1.6.0").splitlines()[-1].startswith("1.6.0-")
+        assert "priima valdyba" in server.run(*VISITOR, "show", "/apie/")
         said = server.run("portal", "upgrade", "--anyway", "present")
         assert "the portal pauses" not in said
         assert said.endswith(" serves.\n")
+        assert "priima valdyba" in server.run(*VISITOR, "show", "/apie/")
         before = home(server)
         assert before.startswith("(200,")
         server.run("sh", "-c", f"echo '{KILLER}' >> \"$(echo /etc/python3.*/sitecustomize.py)\"")

@@ -30,7 +30,7 @@ from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.seals import broken_seal_times
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
-from members.models import Member, Tag, TagCoverage, User
+from members.models import FeeSettings, Member, Tag, TagCoverage, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
@@ -160,6 +160,13 @@ PAGES_1_6_0 = {
         "/admin/applications/question/6/": ["Metinio susirinkimo darbotvarkė", "Pakeisti įstatus."],
     },
 }
+PAGES_1_7_0 = {
+    "nobody": {"/apie/": [">Tarybos nariai</h2>"]},
+    "coordinator": {
+        "/admin/applications/application/14/": ["priedas.pdf"],
+        "/admin/members/member/16/": ["Sausio 3 d. raštas Nr. 2"],
+    },
+}
 PAGES = {
     "1.0.0": PAGES_1_0_0,
     "1.1.0": PAGES_1_1_0,
@@ -168,6 +175,7 @@ PAGES = {
     "1.4.0": PAGES_1_4_0,
     "1.5.0": PAGES_1_5_0,
     "1.6.0": PAGES_1_6_0,
+    "1.7.0": PAGES_1_7_0,
 }
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
@@ -343,6 +351,14 @@ def _check_that_open_applications_can_be_finished() -> None:
     assert left["rejected"].public_status == "rejected"
 
 
+def _check_that_an_applicant_owes_what_it_was_asked() -> None:
+    application = Application.objects.get(applicant__email="stiklas@example.org")
+    assert (application.fee_stage, application.papers_stage) == ("awaited", "done")
+    FeeSettings.objects.update(entry_fee=500)
+    take(_client_of("coordinator"), application, "admit", paid="0")
+    assert application.member.fees.get(kind="entry").amount == 300
+
+
 def _check_that_a_question_can_be_decided() -> None:
     """Check that an earlier member's representative votes, and that the rule for admissions stays."""
     rule = DecisionRule.current()
@@ -439,6 +455,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             if version == "1.5.0":
                 _check_that_open_votes_close_as_before()
                 _check_that_open_applications_can_be_finished()
+            if version == "1.6.0":
+                _check_that_an_applicant_owes_what_it_was_asked()
             _check_that_a_question_can_be_decided()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
