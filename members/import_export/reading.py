@@ -25,7 +25,7 @@ from cluster_portal.base.uploads.sandbox import run_in_sandbox
 from members.directory.export import unescape_formula
 from members.import_export import workbook_parser
 from members.import_export.column_titles import COLUMNS, column_for_title, normalise_title
-from members.import_export.rows import LEGAL_FORM, LETTER, NON_MEMBERS, RUNNING_NUMBER, Line
+from members.import_export.rows import LEGAL_FORM, NON_MEMBERS, RUNNING_NUMBER, Line
 
 ROWS_MAX = 10_000
 COLUMNS_MAX = 100
@@ -354,14 +354,15 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
 def count_heading_rows(rows: list[list[str]]) -> int:
     """Return how many rows of a heading stand above a header with only one known title, or 0 if there are none."""
     for index, cells in enumerate(rows):
-        # A merged cell repeats its text, so distinct texts are counted.
-        texts = set(cells) - {""}
-        if len(texts) > 1 and count_known_titles(cells) and not looks_like_data(cells):
+        # A heading has one text, which merged cells repeat, and perhaps a date or a label such as „Parengė:“.
+        texts = {cell for cell in cells if cell and not cell.endswith(":") and not YEAR.search(cell)}
+        if len(texts) < 2:
+            continue
+        # A word such as „Įmonė“ can also be a value. The row's other cells are then data below a known title.
+        fits_rows_above = all(join_header_rows(above, cells) for above in rows[:index])
+        if count_known_titles(cells) and fits_rows_above and not looks_like_data(cells):
             return index
-        # A heading has one text, and perhaps a date or a label such as „Parengė:“ beside it.
-        worded = [text for text in texts if LETTER.search(text) and not text.endswith(":")]
-        if len(worded) > 1:
-            break
+        break
     return 0
 
 

@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import cache, cached_property, partial
+from itertools import compress
 from typing import Any
 
 from django.conf import settings
@@ -92,9 +93,6 @@ EMAIL = re.compile(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]")
 FAX = re.compile(r"\b(faks|fax)", re.IGNORECASE)
 LETTER = re.compile(r"[^\W\d_]")
 RUNNING_NUMBER = re.compile(r"[0-9]{1,4}\.?")
-# A name of up to three words. A remark is longer, or has a colon.
-SHORT_NAME = re.compile(r"[^\s:]+( [^\s:]+){0,2}")
-SHORT_LIST_COLUMNS = 3
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
 Texts = dict[str, str]  # A row's cells by member field.
@@ -140,14 +138,9 @@ def split_member_rows(
         # A row with a member's number is about a member, however little else it has.
         certain = [is_certain or row[0].isdigit() for is_certain, (_line, row) in zip(certain, rows, strict=True)]
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
-    usually_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
-    _line, first_row = rows[0]
-    # If the list is numbered or begins with a group's name, a text that stands alone is a heading.
-    is_plain_short_list = (
-        len(titles) <= SHORT_LIST_COLUMNS
-        and not RUNNING_NUMBER.fullmatch(first_row[0])
-        and len(set(first_row) - {""}) > 1
-    )
+    cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
+    # If the organisations are numbered "1.1" and "1.2", a plain number belongs to a heading.
+    is_numbered = any(RUNNING_NUMBER.fullmatch(row[0]) for _line, row in compress(rows, certain))
     status_indexes = _status_indexes(titles)
 
     members: list[tuple[Line, Texts]] = []
@@ -162,13 +155,8 @@ def split_member_rows(
             or HAS_LEFT.search(main_text)
             or any(status_says_left(whole_row[index]) for index in status_indexes)
         )
-        cells_needed = usually_needed
-        if _name_suffices(cells["name"], whole_row[0], is_plain_short_list=is_plain_short_list):
-            cells_needed = 1
         # A merged cell repeats its text, so distinct texts are counted.
-        is_heading = len(set(texts)) == 1 and (
-            cells_needed > 1 or after_total or HEADING.match(main_text) or NON_MEMBERS.search(main_text)
-        )
+        is_heading = len(set(texts)) == 1 and (cells_needed > 1 or after_total or _names_group(main_text))
 
         is_member = False
         if is_certain:
@@ -181,7 +169,9 @@ def split_member_rows(
             elif HEADING.match(main_text):
                 in_non_member_section = False
         elif cells["name"]:
-            is_member = not has_left and _count_filled_cells(cells) >= cells_needed
+            has_number = is_numbered and RUNNING_NUMBER.fullmatch(whole_row[0]) is not None
+            name_suffices = has_number and not _names_group(main_text)
+            is_member = not has_left and (name_suffices or _count_filled_cells(cells) >= cells_needed)
         elif not after_total:
             # The missing name counts as filled, so that the row is reported as an error instead of being ignored.
             is_member = not has_left and _count_filled_cells(cells) + 1 >= cells_needed
@@ -194,14 +184,8 @@ def split_member_rows(
     return members, others
 
 
-def _name_suffices(name: str, first_cell: str, *, is_plain_short_list: bool) -> bool:
-    """Return whether a row is about a member even if it has nothing but this name."""
-    name = name[:TEXT_LENGTH_MAX]
-    if not name or HEADING.match(name) or NON_MEMBERS.search(name):
-        return False
-    if RUNNING_NUMBER.fullmatch(first_cell):
-        return True
-    return is_plain_short_list and SHORT_NAME.fullmatch(name) is not None
+def _names_group(text: str) -> bool:
+    return bool(HEADING.match(text) or NON_MEMBERS.search(text))
 
 
 def find_suspended_lines(titles: Sequence[str], rows: list[tuple[Line, list[str]]]) -> set[Line]:

@@ -22,7 +22,7 @@ CITY = "city"
 DISTRICT = "district"
 POSTCODE = re.compile(r"\b(LT-?)?[0-9]{5}\b", re.IGNORECASE)
 # The register's addresses have no commas: „Vilniaus m. sav. Vilniaus m. Liepų g. 1“.
-SEPARATORS = re.compile(r"[,;()]|(?<=\b[mr]\.)|(?<=\bsav\.)|(?<=\bsavivaldybė )")
+SEPARATORS = re.compile(r"[,;()]|(?<=\b[mr]\.)|(?<=\b(?:sav|raj)\.)|(?<=\bsavivaldybė )", re.IGNORECASE)
 # Towns whose municipality has a different name, each with that name and the municipality's kind.
 SEATS = {
     "gargzdai": ("klaipeda", DISTRICT),

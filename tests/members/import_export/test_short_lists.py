@@ -19,6 +19,7 @@ def import_list(desk, *rows: str) -> tuple[list[str], list[str]]:
     "heading",
     [
         "Klasterio nariai;;",
+        "Klasterio nariai;2026 m.;",
         "Sąrašas;Sąrašas;Sąrašas",
         "VšĮ Baldų klasteris;;\n;;2026-11-05",
         "Klasterio nariai;;\nParengė:;Ona Onaitė;2026-11-05",
@@ -30,9 +31,9 @@ def test_a_heading_above_the_titles_changes_nothing(desk, heading):
     assert Member.objects.get(name="Alfa").offers == ["Tekinimas", "frezavimas"]
 
 
-def test_a_value_that_could_be_a_title_hides_no_rows_above_it(desk):
-    rows = ["Pavadinimas;Kas tai", "Alfa;Mokykla", "Beta;Įmonė", "Gama;Įmonė"]
-    assert import_list(desk, *rows) == (["Alfa", "Beta", "Gama"], [])
+@pytest.mark.parametrize("top", ["Pavadinimas;Kas tai\nAlfa;Mokykla", "Pavadinimas;\nAlfa;", "UAB Alfa;301844044"])
+def test_a_value_that_could_be_a_title_hides_no_rows_above_it(desk, top):
+    assert import_list(desk, top, "Beta;Įmonė", "Gama;Įmonė")[0] == ["Alfa", "Beta", "Gama"]
 
 
 def test_a_numbered_name_is_a_member_and_a_heading_is_none(desk):
@@ -43,12 +44,6 @@ def test_a_numbered_name_is_a_member_and_a_heading_is_none(desk):
     )
 
 
-def test_a_name_alone_is_a_member_of_a_short_list_and_a_remark_is_none(desk):
-    rows = ["Pavadinimas;Svetainė", "UAB Alfa;alfa.lt", "Omikronas;", "UAB Beta;beta.lt", "UAB Gama;gama.lt"]
-    remarks = ["Šaltinis: registras", "Duomenys tikslinami kiekvieną ketvirtį"]
-    assert import_list(desk, *rows, *remarks) == (["Alfa", "Omikronas", "Beta", "Gama"], remarks)
-
-
-def test_the_groups_of_a_short_list_are_no_members(desk):
-    rows = ["Pavadinimas;Svetainė", "Metalo apdirbimas;", "UAB Alfa;alfa.lt", "Baldai;", "UAB Beta;beta.lt"]
-    assert import_list(desk, *rows) == (["Alfa", "Beta"], ["Metalo apdirbimas", "Baldai"])
+def test_the_numbered_groups_of_a_list_are_no_members(desk):
+    rows = ["Nr.;Pavadinimas;Svetainė", "1.;Gamyba;", "1.1.;UAB Alfa;alfa.lt", "2.;Baldai;", "2.1.;UAB Beta;beta.lt"]
+    assert import_list(desk, *rows) == (["Alfa", "Beta"], ["Gamyba", "Baldai"])
