@@ -105,7 +105,8 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
     name = f"{usual['NAME']}_copy"
     owner = f"{name}_owner"
     copy = Portal(name, folder, storages_in(folder))
-    server = usual["HOST"]
+    # The owner's connection inherits the folder of a Unix socket from the options.
+    server = "" if "host" in usual["OPTIONS"] else usual["HOST"]
     if usual["PORT"] and not server.startswith("/"):
         server += f":{usual['PORT']}"
     settings = {
