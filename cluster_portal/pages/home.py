@@ -109,7 +109,7 @@ def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
         "members": _logo_wall_members(foremost),
         "member_count": len(members),
         "member_tiles": tiles,
-        "tiles_show_offers": 2 * sum(bool(tile.offers) for tile in tiles) > len(tiles),
+        "tiles_show_offers": any(tile.offers for tile in tiles),
         "rows": _arrange_posts_in_rows(*_events_call_and_news(is_for_member=is_for_member)),
     }
     return HomeParts(
@@ -146,7 +146,10 @@ def _member_tiles(foremost: list[Member], tags: dict[str, ShownTag]) -> list[Mem
         tiles.append(MemberTile(member, offers))
     headings = [tuple(tile.offers) for tile in tiles if tile.offers]
     # Offers that mostly repeat are categories, such as „Nuoma“. Names then tell the members apart better.
-    if 2 * sum(headings.count(heading) > 1 for heading in headings) > len(headings):
+    mostly_repeat = 2 * sum(headings.count(heading) > 1 for heading in headings) > len(headings)
+    # Among tiles that are headed by names, a product would read as another name.
+    are_few = 2 * len(headings) <= len(tiles)
+    if mostly_repeat or are_few:
         return [MemberTile(tile.member, []) for tile in tiles]
     return tiles
 

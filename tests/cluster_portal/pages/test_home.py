@@ -65,6 +65,12 @@ def test_names_head_the_tiles_if_the_offers_mostly_repeat(client):
     assert sections(client)["Nariai"] == ["Alfa", "Beta", "Gama"]
 
 
+def test_a_product_does_not_pass_for_a_name_among_tiles_that_are_headed_by_names(client):
+    factories.member("Alfa", offers=["biuro baldai"])
+    factories.member("Beta")
+    assert sections(client)["Nariai"] == ["Alfa", "Beta"]
+
+
 def test_a_few_members_each_have_a_tile_that_is_headed_by_what_they_make(client):
     factories.member("Beta", offers=["vartai", "tvoros", "laiptai"], municipality_id="LT-25")
     factories.member("Alfa", offers=["tvoros"])
