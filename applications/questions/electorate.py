@@ -77,5 +77,5 @@ def _why_unreachable(member: Member, rights: list[VotingRight], closes_at: datet
     if not rights:
         return _("Their new representatives must wait until after the last day:")
     if all(right.role.user.email in bad_addresses for right in rights):
-        return _("Emails to those who vote on behalf of these do not arrive:")
+        return _("Emails to those who vote on behalf of these members do not arrive:")
     return ""

@@ -257,7 +257,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
                 access.store_departure_fee_choice(departure, [], OnLeaving.KEEP)
             access.update_notices_for_departure(self.record, by)
             if choice and self._new_amounts_for_choice(choice):
-                return f"{message} " + _("The fees change on that day.")
+                return f"{message} " + _("The fees change on that day. No email tells the member of this before then.")
             return message
         if choice:
             access.adjust_fees_on_leaving(self.record, self.open_fees, choice, day, by)

@@ -15,6 +15,7 @@ from members.fees.desk.base import row_url
 from members.fees.desk.log import fee_timeline_entries
 from members.fees.desk.rows import load_fee_rows
 from members.fees.mail.recipients import payer_of
+from members.fees.notices import describe_why_fee_on_hold
 from members.fees.statements.questions import open_question_warnings
 from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import Fee, FeeClass, Payment, ReplacedPayment
@@ -31,6 +32,7 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "fee": row.fee,
         "member": row.fee.member,
         "warnings": open_question_warnings(fee.member_id),
+        "why_on_hold": describe_why_fee_on_hold(fee),
         "payments": payments,
         "refunded_credits": refunds.refunded_credits().filter(pk__in=replacements.values("bank_entry")),
         "notices": list(reversed(row.notices)),

@@ -123,3 +123,11 @@ def test_the_desk_cancels_a_departure_once(desk, coordinator, alfa, set_day, tel
     assert not any("turite paskyrą" in email.text for email in told)
     set_day(2025, 1, 1)
     assert end_due_memberships() == 0
+
+
+@pytest.mark.parametrize(("choice", "is_lowered"), [("months", True), ("keep", False)])
+def test_a_fee_says_that_it_will_be_lowered_when_the_member_leaves(desk, alfa, choice, is_lowered):
+    fee = fees.fee(alfa, year=2024)
+    message = enter(desk, alfa, day="2024-12-01", open_fees=choice).text
+    assert ("Iki tol narys apie tai laiško negaus" in message) == is_lowered
+    assert ("Nario išstojimas patvirtintas" in desk.get(f"/admin/members/fee/{fee.pk}/").text) == is_lowered
