@@ -27,5 +27,6 @@ COMMITS = {
     "1.4.0": "c384f7b6",
     "1.5.0": "97029e29",
     "1.6.0": "87cc5bd8",
+    "1.7.0": "649cef17",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
