@@ -15,6 +15,8 @@ from django.utils.module_loading import import_string
 
 from cluster_portal.identity.cluster_file import TABLES
 
+pytestmark = pytest.mark.lint
+
 ROOT = Path(__file__).resolve().parent.parent
 APPS = ("applications", "cluster_portal", "members", "news")
 

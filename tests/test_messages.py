@@ -30,6 +30,7 @@ def test_new_messages_come_after_their_neighbours_and_gone_ones_go():
     ]
 
 
+@pytest.mark.lint
 def test_the_catalogue_is_written_as_it_stands():
     assert str(messages.read()) == messages.CATALOGUE.read_text()
 
@@ -41,6 +42,7 @@ def test_what_a_package_says_stays_translated():
 
 
 @pytest.mark.slow
+@pytest.mark.lint
 def test_no_message_stands_in_an_f_string():
     """xgettext does not look inside f-strings, so such a message would stay untranslated."""
     folders = ("applications", "cluster_portal", "members", "news")

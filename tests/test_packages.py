@@ -21,6 +21,7 @@ COMPATIBLE = re.compile(r"\b(MIT|BSD|Apache|PSF|OFL|MPL|Mozilla|LGPL|Lesser Gene
         ("tests/requirements.txt", "tests/requirements.lock"),
     ],
 )
+@pytest.mark.lint
 def test_the_lock_has_what_is_required_and_a_hash_for_every_package(requirements, lock):
     required = set(re.findall(r"^\w[^;\s]+", (ROOT / requirements).read_text().lower(), re.M))
     packages = re.findall(r"^(\w\S+==\S+)(.*(?:\n .*)+)", (ROOT / lock).read_text(), re.M)

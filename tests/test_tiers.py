@@ -1,4 +1,4 @@
-"""Tests that the two tiers together run every test once."""
+"""Tests that the tiers together run every test once."""
 
 import subprocess
 import sys
@@ -7,7 +7,8 @@ from tests.tiers import QUICK, TESTS
 
 
 def collect(*options: str) -> list[str]:
-    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-o", "testpaths=tests/members/fees", *options]
+    sample = "testpaths=tests/members/figures"
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-o", sample, *options]
     output = subprocess.run(command, cwd=TESTS.parent, capture_output=True, text=True, check=True).stdout
     return [line for line in output.splitlines() if "::" in line]
 
@@ -18,5 +19,6 @@ def test_every_listed_file_and_folder_exists():
 
 def test_each_test_is_in_exactly_one_tier():
     quick = collect("--tier", "quick")
-    assert {name.partition("::")[0] for name in quick} >= {"tests/members/fees/test_ledger.py"}
-    assert sorted(quick + collect("--tier", "slow")) == sorted(collect())
+    assert {name.partition("::")[0] for name in quick} >= {"tests/members/figures/test_totals.py"}
+    lint = collect("--tier", "lint")
+    assert sorted(lint + quick + collect("--tier", "slow")) == sorted(collect())

@@ -1,4 +1,4 @@
-"""A pytest plugin that chooses the quick or the slow tier, and says in one line what was skipped."""
+"""A pytest plugin that chooses a tier of tests, and says in one line what was skipped."""
 
 from collections import Counter
 from functools import cache
@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 TESTS = Path(__file__).parent
+MARKS_OF_TIER = {"lint": "lint", "quick": "not slow and not lint", "slow": "slow and not lint"}
 # The quick tier: the main job, the table of permissions, the released surface and the core rules of each feature.
 QUICK = {
     TESTS / name
@@ -63,7 +64,7 @@ QUICK = {
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
-        "--tier", choices=["quick", "slow"], help="run only this tier, unless a path, -k, -m or --lf chooses the tests"
+        "--tier", choices=MARKS_OF_TIER, help="run only this tier, unless a path, -k, -m or --lf chooses the tests"
     )
 
 
@@ -72,7 +73,7 @@ def pytest_configure(config: pytest.Config) -> None:
     has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
     has_choice = has_paths or options.keyword or options.markexpr or config.getoption("lf", False)
     if options.tier and not has_choice:
-        options.markexpr = {"quick": "not slow", "slow": "slow"}[options.tier]
+        options.markexpr = MARKS_OF_TIER[options.tier]
 
 
 @cache
@@ -81,15 +82,19 @@ def is_listed_as_quick(path: Path) -> bool:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Spare the quick tier from importing the files of the slow one."""
-    is_quick_run = config.option.tier == "quick" and config.option.markexpr == "not slow"
-    if is_quick_run and collection_path.is_file() and not is_listed_as_quick(collection_path):
+    """Spare the short tiers from importing the files in which they have no test."""
+    if collection_path.suffix != ".py":
+        return None
+    marks = config.option.markexpr
+    if marks == MARKS_OF_TIER["quick"] and not is_listed_as_quick(collection_path):
+        return True
+    if marks == MARKS_OF_TIER["lint"] and b"mark.lint" not in collection_path.read_bytes():
         return True
     return None
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Give every test that is not listed to the slow tier, so that the two tiers together run all tests."""
+    """Give every test that is not listed to the slow tier, so that the tiers together run all tests."""
     if not is_listed_as_quick(item.path):
         item.add_marker(pytest.mark.slow)
 

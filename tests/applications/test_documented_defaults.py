@@ -2,6 +2,7 @@
 
 from datetime import date
 
+import pytest
 from django.conf import settings
 from django.utils import timezone
 
@@ -11,6 +12,8 @@ from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED
 from applications.questions.desk.forms import QuestionForm, suggest_last_day
 from applications.questions.rules import build_rule
 from applications.workflow.joining import DAYS_TO_ANSWER
+
+pytestmark = pytest.mark.lint
 
 QUORUMS = {"1/2": "At least half", ">1/2": "More than half"}
 MAJORITIES = {Majority.SIMPLE_MAJORITY: "More votes in favour than against"}

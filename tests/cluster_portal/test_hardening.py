@@ -43,6 +43,7 @@ def test_every_answer_has_the_headers_that_protect_it(path, client):
         assert rule in policy
 
 
+@pytest.mark.lint
 def test_no_script_writes_markup_or_stores_anything():
     scripts = {path.name: path.read_text() for path in (settings.BASE_DIR / "static" / "js").glob("*.js")}
     forbidden = re.compile(

@@ -134,6 +134,7 @@ def test_an_import_that_cannot_be_inlined_stops_collecting(rule, styles):
         collected_file()
 
 
+@pytest.mark.lint
 def test_every_style_sheet_reaches_a_page():
     source = FileSystemStorage(settings.BASE_DIR / "static")
     templates = "".join(path.read_text() for path in (settings.BASE_DIR / "templates").rglob("*.html"))

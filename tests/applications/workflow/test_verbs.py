@@ -21,6 +21,7 @@ def table() -> str:
     return "\n".join(rows)
 
 
+@pytest.mark.lint
 def test_the_documents_show_the_table_of_the_verbs():
     assert table() in Path(settings.BASE_DIR, "applications", "README.md").read_text(), table()
 

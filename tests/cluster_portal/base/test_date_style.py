@@ -76,6 +76,7 @@ def test_only_the_date_that_the_portal_stored_with_a_text_is_localized(stored, s
         assert localize_stored_date(stored) == shown
 
 
+@pytest.mark.lint
 def test_templates_use_the_iso_format_only_in_attributes():
     templates = (folders.ROOT / "templates").rglob("*.html")
     assert [path for path in templates if "Y-m-d" in ATTRIBUTE.sub("", path.read_text("utf-8"))] == []

@@ -75,6 +75,7 @@ def test_a_time_element_gets_a_value_that_html_allows(moment, written):
     assert Template("{% load days %}{{ moment|iso_time }}").render(Context({"moment": moment})) == written
 
 
+@pytest.mark.lint
 def test_no_template_writes_a_time_with_decimals(settings):
     """HTML allows three decimals, and both `date:"c"` and `isoformat` write six."""
     with_decimals = re.compile(r"""date:["']c["']|datetime="[^>]*isoformat""")

@@ -29,6 +29,7 @@ def test_each_task_has_a_small_picture_in_its_language(language):
 
 
 @pytest.mark.parametrize(("language", "column"), [("en", "msgid"), ("lt", "msgstr")])
+@pytest.mark.lint
 def test_every_bold_label_is_a_text_of_the_interface(language, column):
     texts = [getattr(entry, column) for entry in polib.pofile(str(settings.BASE_DIR / CATALOGUE))]
     # Forms capitalise their labels, and a button may end with a count in brackets.

@@ -153,6 +153,7 @@ def test_a_portal_that_is_created_takes_no_second_cluster(tmp_path, capsys):
     assert LaidOut.objects.filter(table="founders").count() == 0
 
 
+@pytest.mark.lint
 def test_no_file_but_the_data_file_names_the_cluster_or_its_founders():
     exempt = [":!cluster_portal/identity/data/", ":!tests/", ":!docs/", ":!README.md", ":!CHANGELOG.md"]
     file = tomllib.loads(cluster_file.OWN_FILE.read_text())

@@ -79,6 +79,7 @@ SOURCES = "applications", "members", "news", "cluster_portal", "templates", "sta
 ITS_OWN = ROOT / "cluster_portal/identity/data", ROOT / "cluster_portal/country/lt/names.py"
 
 
+@pytest.mark.lint
 def test_no_source_does():
     texts = {
         str(path): path.read_text()

@@ -81,6 +81,7 @@ def test_nothing_outside_the_desk_follows_a_slip_a_late_answer_or_a_leaver(publi
     assert (at_home(), chapter(YEAR, None)) == (["€5.1m"], report)
 
 
+@pytest.mark.lint
 def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
     """Anything else that shows a total must take it from `published_totals`."""
     readers = {

@@ -93,6 +93,7 @@ def test_nobody_is_told_of_a_role_for_somebody_else_or_of_a_lower_one(colleague,
     assert not OutgoingMail.objects.filter(kind="own_access").exists()
 
 
+@pytest.mark.lint
 def test_all_code_that_creates_a_role_reports_it_or_only_sets_a_portal_up():
     creates_role = re.compile(r"(Representative\.objects|representatives|representations)\.\w*create\(|\.take_in\(")
     sources = {

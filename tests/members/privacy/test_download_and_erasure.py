@@ -65,6 +65,7 @@ A table that names no person after all goes into WITHOUT_PERSONAL_DATA there, wi
 """
 
 
+@pytest.mark.lint
 def test_every_table_that_names_people_is_in_the_download_and_in_the_erasing():
     missing = forgotten(apps.get_models(include_auto_created=True))
     assert not missing, WHAT_TO_DO.format(models=", ".join(missing))

@@ -275,6 +275,7 @@ def modules(package):
             yield importlib.import_module(module.name)
 
 
+@pytest.mark.lint
 def test_every_form_of_the_portal_has_prompts():
     found = {
         form

@@ -71,6 +71,7 @@ def test_a_pdf_shows_a_text_as_typed_even_if_it_is_prepared_twice():
     assert prepare_for_typst(TYPED) == prepare_for_typst(SHOWN) == SHOWN
 
 
+@pytest.mark.lint
 def test_no_template_shows_a_plain_text_another_way():
     fields = [field for model in apps.get_models() for field in model._meta.fields if type(field) is LongTextField]
     names = "|".join({re.sub("_(lt|en)$", "", field.name) for field in fields})

@@ -1,4 +1,5 @@
 import pghistory.models
+import pytest
 from django.apps import apps
 
 from cluster_portal.pages.moving.tables import MOVING, STAYING_FIELDS, moving_fields
@@ -27,6 +28,7 @@ STAYING = {
 }
 
 
+@pytest.mark.lint
 def test_every_model_but_the_histories_is_listed_as_moving_or_as_staying():
     models = [model for model in apps.get_models(include_auto_created=True) if not model._meta.proxy]
     labels = [model._meta.label for model in models if not issubclass(model, pghistory.models.Event)]
