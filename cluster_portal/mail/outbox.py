@@ -11,18 +11,22 @@ from uuid import uuid4
 
 from allauth.account.models import EmailAddress
 from celery import current_app
+from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.db import connection, transaction
 from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
+from django.utils.safestring import SafeString
 
 from cluster_portal.base.database import Statement
 from cluster_portal.base.text.cleaning import punycode_email_address
+from cluster_portal.base.text.links import remove_links
+from cluster_portal.base.text.rendering import as_typed
 from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
-from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
+from cluster_portal.mail.models import LEAVE_MARK, BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
 from cluster_portal.mail.roles import WantedRoles, assign_roles, check_unsent_emails, validate_roles
 from cluster_portal.mail.words import SUBJECT_LENGTH, Words, render_email, valid_wording_by_language
 
@@ -65,9 +69,10 @@ class Letter:
     recipients: list[Recipient]
 
     @property
-    def text_without_quote_markers(self) -> str:
-        """Return the plain text without the ">" that begins each quoted line, for a preview at the desk."""
-        return "\n".join(line.removeprefix("> ") for line in self.text.replace("\n>\n", "\n\n").splitlines())
+    def preview_html(self) -> SafeString:
+        """Render the plain text for the desk. The portal's URLs are no links, as some open only for the recipient."""
+        lines = [line.removeprefix("> ") for line in self.text.replace("\n>\n", "\n\n").splitlines()]
+        return remove_links(as_typed("\n".join(lines)), settings.SITE_URL, LEAVE_MARK)
 
 
 def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:

@@ -198,3 +198,10 @@ def test_the_pages_need_no_query_for_each_member(desk, url, add):
     add("Beta")
     add("Gama")
     assert queries() == with_one
+
+
+def test_the_members_own_page_is_no_link_in_the_preview_of_a_notice(desk, settings):
+    unsent("Alfa").member.representatives.create(user=factories.person(), role="owner")
+    page = desk.get(NOTICES).text
+    assert f"{settings.SITE_URL}/mano-organizacija/alfa/" in page
+    assert f'href="{settings.SITE_URL}' not in page
