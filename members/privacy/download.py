@@ -27,7 +27,7 @@ from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from cluster_portal.desk.log.trails import describe_admin_log_entry
 from cluster_portal.reports import documents
 from members.models import Member, User
-from members.permissions import logged_in_user_or_403, owner_roles_of
+from members.permissions import logged_in_user_or_403, members_editable_by, owner_roles_of
 from members.privacy.member_tables import OF_MEMBER
 from members.privacy.table_types import DownloadTable
 from members.privacy.tables import TABLES
@@ -129,9 +129,9 @@ def file_name() -> str:
 def build_personal_data_zip(user: User) -> bytes:
     """Return a ZIP archive with the user's personal data as JSON and PDF, in the active language.
 
-    It also contains the data of each member whose main representative the user is.
+    It also contains the data of each member whose main representative the user is, unless that member has left.
     """
-    owned = Member.objects.filter(pk__in=owner_roles_of(user).values("member"))
+    owned = members_editable_by(user).filter(pk__in=owner_roles_of(user).values("member"))
     with transaction.atomic():
         sections = [("", read_tables(TABLES, user))]
         for member in owned:
@@ -150,8 +150,8 @@ def read_tables(parts: Sequence[DownloadTable], whose: User | Member) -> Rows:
     """
     tables = []
     for part in parts:
-        rows = part.rows(whose).annotate(**part.worked_out).values_list(*part.fields.split())
-        tables.append((part, list(rows)))
+        columns = [part.worked_out.get(name, name) for name in part.fields.split()]
+        tables.append((part, list(part.rows(whose).values_list(*columns))))
     return tables
 
 
@@ -248,17 +248,19 @@ def pdf_cells(columns: list[tuple[str, models.Field]], row: tuple[Any, ...]) -> 
 def _format_field_value(field: models.Field, value: Any) -> str:
     """Return a field's value as readable text for the PDF of a user's data.
 
-    pghistory's event labels and the admin log's JSON change messages are put into words too.
+    pghistory's event labels, the admin log's JSON change messages and a draft's edited fields are put into words too.
     """
     if field.name == "pgh_label":
         return str(EVENTS.get(value, value))
     if field.name == "change_message":
         return str(describe_admin_log_entry(LogEntry(change_message=value), None)[0])
+    if field.name == "fields":
+        return str(field.model(fields=value))
     return format_field_value(field, value)
 
 
 def _model_field_for_column(part: DownloadTable, path: str) -> models.Field:
-    """Return the model field for a column of the table, given as a lookup path or an annotation's name."""
+    """Return the model field for a column of the table, given as a lookup path or a key of `worked_out`."""
     if path in part.worked_out:
         return part.worked_out[path].output_field
     model = apps.get_model(part.model)

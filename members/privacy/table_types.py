@@ -29,7 +29,7 @@ class DownloadTable:
     - `fields` lists the columns, separated by spaces. Each is a field, a lookup path or a key of `worked_out`.
     - `of` selects the rows. It lists the fields that may refer to the user or member, separated by spaces. It can also
       be a function that takes the user or member and returns a Q object.
-    - `worked_out` contains annotations for computed columns.
+    - `worked_out` contains the expressions of computed columns.
     """
 
     key: str

@@ -7,6 +7,7 @@ from django.contrib.contenttypes.fields import GenericForeignKey
 from django.db import models
 from django.test.utils import isolate_apps
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.translation import override
 
 from applications.workflow import joining
@@ -129,6 +130,7 @@ def somebody(db, coordinator, founders):
 
 
 def test_one_press_gives_all_that_is_kept(client, somebody):
+    OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
     client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
     data, pdf = downloaded(client)
     assert pdf.startswith(b"%PDF")
@@ -168,6 +170,7 @@ def test_an_editor_gets_nothing_of_the_organisation(client, somebody):
 def test_nothing_of_an_address_that_was_never_confirmed(client, somebody):
     strangers = "stranger@example.org"
     emails.email_account_created(factories.person(strangers))
+    OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
     EmailAddress.objects.create(user=somebody, email=strangers, verified=False)
     client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
     assert strangers not in {mail["to"] for mail in downloaded(client)[0]["person"]["emails"]}
