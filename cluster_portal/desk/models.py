@@ -4,10 +4,12 @@ from datetime import datetime
 from typing import Self
 
 from django.conf import settings
+from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.fields import GenericForeignKey
 from django.contrib.contenttypes.models import ContentType
 from django.db import models
 from django.utils import timezone
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now, short_date
@@ -21,8 +23,15 @@ class AboutQuerySet(models.QuerySet):
         return self.filter(content_type=ContentType.objects.get_for_model(record), object_id=record.pk)
 
 
+def describe_readers(record: models.Model | None) -> str:
+    """Say who can read a note or a task about the record."""
+    if isinstance(record, get_user_model()):
+        return gettext("The coordinator’s staff see this. The person can read it too, by downloading their data.")
+    return gettext("Only the coordinator’s staff see this.")
+
+
 class Note(models.Model):
-    """An internal note about a member, a person or an application. Only the coordinator's staff see it."""
+    """The staff's note about a member, a person or an application."""
 
     class Kind(models.TextChoices):
         CALL = "call", _("phone call")

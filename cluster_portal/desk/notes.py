@@ -23,7 +23,7 @@ from django.views.decorators.http import require_POST
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
-from cluster_portal.desk.models import Note, Task
+from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, staff_with_access, works_on
 from cluster_portal.desk.rows import Row, Source
@@ -144,6 +144,7 @@ class AboutAdmin(DeskAdmin):
             record = original.record
         else:
             record = _record_from_reference(request, request.POST.get("about") or request.GET.get("about", ""))
+        context["adminform"].form["text"].help_text = describe_readers(record)
         page = _record_page_url(record)
         context |= {"record": record, "record_page": page, "back_link": Link(gettext("Back"), page)}
         return super().render_change_form(request, context, *args, **kwargs)

@@ -9,6 +9,7 @@ from datetime import datetime
 from operator import attrgetter
 from urllib.parse import urlencode
 
+from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Model
 from django.http import HttpRequest
@@ -22,7 +23,7 @@ from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.log.lines import LogLine
 from cluster_portal.desk.log.reading import lines_about
-from cluster_portal.desk.models import Note, Task
+from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Subject
 
 SHOWN_AT_FIRST = 10
@@ -95,6 +96,8 @@ class Timeline:
         self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
         self.log_url = Subject(type(record), record.pk).log_url
         self.note_kinds = Note.Kind.choices
+        self.note_readers = describe_readers(record)
+        self.is_about_person = isinstance(record, get_user_model())
         self.today = timezone.localdate()
 
     @property

@@ -121,3 +121,12 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
 def test_the_form_of_a_task_about_no_record_leads_back_to_the_start_page(client, coordinator):
     client.force_login(coordinator)
     assert client.get(reverse("admin:desk_task_add")).context["back_link"].url == reverse("admin:index")
+
+
+def test_each_form_of_a_note_or_a_task_says_who_can_read_it(desk, coordinator, applicant):
+    for record, hint in ((applicant, "perskaityti ir pats asmuo"), (factories.member(), "mato tik koordinatoriaus")):
+        page = markup(desk.get(Subject(type(record), record.pk).url))
+        note = Note.objects.create(record=record, author=coordinator, text="Skambinau.")
+        assert hint in page
+        assert hint in desk.get(reverse("admin:desk_task_add"), {"about": about(page)}).text
+        assert hint in desk.get(reverse("admin:desk_note_change", args=[note.pk])).text

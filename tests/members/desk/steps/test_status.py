@@ -133,3 +133,7 @@ def test_who_takes_a_member_back_reads_how_to_keep_its_day_of_joining(desk, alfa
     desk.post(page, {"day": ended})
     alfa.refresh_from_db()
     assert (alfa.status, alfa.joined_on) == ("active", joined)
+
+
+def test_the_hint_says_that_the_member_reads_the_reason_even_without_an_email(desk):
+    assert "kurią mato jos atstovai" in desk.get(step(factories.member(), "suspend")).text
