@@ -31,6 +31,7 @@ QUICK = {
         "test_migrations.py",
         "released",
         "cluster_portal/base/text",
+        "cluster_portal/desk/log/test_tracked_fields.py",
         "cluster_portal/desk/test_permissions.py",
         "cluster_portal/identity/test_cluster_file.py",
         "cluster_portal/mail/test_delivery.py",

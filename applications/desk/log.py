@@ -9,7 +9,7 @@ from datetime import datetime
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from django.db.models import OuterRef, Q, QuerySet, Subquery
+from django.db.models import Model, OuterRef, Q, QuerySet, Subquery, TextField
 from django.utils import formats, timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -31,9 +31,10 @@ from applications.models.vote import describe_answer
 from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
-from cluster_portal.base.history import acting_user_pk
+from cluster_portal.base.forms.changes import Change, get_forward_field, snapshot_field_values
+from cluster_portal.base.history import acting_user_pk, tracked_field_names
 from cluster_portal.base.required import require_not_none
-from cluster_portal.desk.log.trails import Trail, Words, history_table_trail
+from cluster_portal.desk.log.trails import Trail, Words, describe_history_row, history_table_trail
 from members.desk.log import invitation_and_request_trails
 from members.models import User
 
@@ -197,6 +198,22 @@ def adapt_for_audit_log(describe: Callable[[Any], Description | None]) -> Callab
     return log_line
 
 
+def _describe_rule_change(row: Model, before: Model | None) -> Words:
+    """Name the majority and the quorum as the form does, in place of the six columns that store them."""
+    sentence, changes = describe_history_row(row, before)
+    if before is None:
+        return sentence, changes
+    names = [name for name in tracked_field_names(DecisionRule) if name.startswith(("threshold", "share_", "quorum_"))]
+    old = DecisionRule(**snapshot_field_values(before, names))
+    new = DecisionRule(**snapshot_field_values(row, names))
+    changes = [change for change in changes if change.field.name not in names]
+    if old.majority != new.majority:
+        changes.append(Change(get_forward_field(DecisionRule, "threshold"), old.majority, new.majority))
+    if old.quorum_choice != new.quorum_choice:
+        changes.append(Change(TextField(_("Quorum"), "quorum"), old.quorum_in_words, new.quorum_in_words))
+    return sentence, changes
+
+
 def _colleague_audit_trails() -> list[Trail]:
     """Return the audit log's definitions for showing who was invited to an application or asked for access to it.
 
@@ -214,7 +231,8 @@ TRAILS = [
         ApplicationHistory,
         {Application: "pgh_obj"},
         adapt_for_audit_log(describe_application_row),
-        only=~Q(status=Status.DRAFT),
+        # A discarded draft has the status of a withdrawn application, but stays private.
+        only=~Q(status=Status.DRAFT) & Q(pgh_obj__submitted_at__isnull=False),
     ),
     Trail(BallotHistory, {Application: "application"}, adapt_for_audit_log(describe_ballot_row), only=Q(question=None)),
     Trail(
@@ -230,6 +248,6 @@ TRAILS = [
         about={Application: "first_application"},
         annotations={"first_application": Subquery(DECIDED_AT_MEETING.values("pgh_obj")[:1])},
     ),
-    history_table_trail(DecisionRule, of_versions=True, only=Q(is_for_question=False)),
+    history_table_trail(DecisionRule, words=_describe_rule_change, of_versions=True, only=Q(is_for_question=False)),
     *_colleague_audit_trails(),
 ]

@@ -67,9 +67,10 @@ def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[H
 def tracked_field_names(model: Any) -> list[str]:
     """Return the names of the editable fields that the model's history table tracks.
 
-    Fields that are not editable are computed by the portal, so they are not shown as someone's change.
+    The portal computes the primary key and the fields that are not editable, so they are not shown as someone's change.
     """
     tracked = {field.name for field in model.events.rel.related_model._meta.concrete_fields}
+    tracked.discard(model._meta.pk.name)
     return [field.name for field in model._meta.concrete_fields if field.name in tracked and field.editable]
 
 

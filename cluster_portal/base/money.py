@@ -114,9 +114,9 @@ class EuroField(PlainInMigrations, models.DecimalField):
         kwargs.setdefault("decimal_places", 2)
         super().__init__(*args, **kwargs)
 
-    def in_words(self, value: Decimal) -> str:
-        """Return the amount as a history shows it."""
-        return euros(value)
+    def in_words(self, value: Decimal | str) -> str:
+        """Return the amount as a history shows it. A snapshot of a record has its amounts as strings."""
+        return euros(Decimal(value))
 
     def formfield(self, *args: Any, **kwargs: Any) -> forms.Field | None:
         return super().formfield(*args, **{"form_class": AmountField, **kwargs})

@@ -50,7 +50,7 @@ def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> P
         blocks = []
         for edit in context["edits"]:
             if edit.is_picture:
-                blocks.append(edit.logo_change_text)
+                blocks.append(edit.picture_change_text)
                 continue
             old = shorten(edit.old, MAX_VALUE_LENGTH) or "–"
             new = shorten(edit.new, MAX_VALUE_LENGTH) or "–"

@@ -88,10 +88,10 @@ class PostAdmin(AdminWithOverview[Post]):
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """Show the confirmation page of an action on the post, or run the action on POST and log who ran it.
 
-        The log entry names no participant or other person, because the log is never erased.
+        A step without a `log_message` is logged by its title. Neither may name a person, as the log is never erased.
         """
         response = super().step_view(request, pk, step)
-        if response.status_code == HTTPStatus.FOUND:
+        if response.status_code == HTTPStatus.FOUND and not step.log_message:
             with translation.override(None):
                 self.log_done(request, self.get_editable_or_404(request, pk), str(step.title))
         return response

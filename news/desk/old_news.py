@@ -9,7 +9,7 @@ from typing import Any
 from django import forms
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
@@ -25,6 +25,7 @@ class PublishOldNews(Step[Post]):
     """Publish a draft or a scheduled post under a past date, and email nobody."""
 
     title = _("Publish with a past date")
+    log_message = gettext_noop("Published with a past date.")
     stale = PublishStep.stale
     prompts = {"day": _("Enter the day, for example, 2026-01-31.")}
 

@@ -164,3 +164,8 @@ def test_a_kind_that_is_not_news_is_in_the_sitemap_but_in_no_list_feed_or_email(
         assert other.title_lt in page
         assert "Lankstinukas" not in page
     assert (mail_new_posts(), OutgoingMail.objects.count()) == (0, 0)
+
+
+def test_every_step_has_words_for_the_log_in_place_of_its_title():
+    steps = [step for kind in kinds.registered_kinds() for step in kind.steps.values()]
+    assert [step for step in steps if not step.log_message] == []

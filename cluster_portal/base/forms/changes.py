@@ -96,7 +96,7 @@ class Change:
     @property
     def new(self) -> str:
         if self.is_picture:
-            return self.logo_change_text
+            return self.picture_change_text
         return format_field_value(self.field, self.after)
 
     @property
@@ -105,8 +105,10 @@ class Change:
         return not isinstance(self.field, models.DateTimeField) or self.old != self.new
 
     @property
-    def logo_change_text(self) -> str:
-        """Return "New logo" or "Logo removed", which is shown instead of the old and new values of a picture field."""
+    def picture_change_text(self) -> str:
+        """Return what is shown instead of the old and new values of a picture field."""
+        if self.field.name == "picture":
+            return _("New picture on the home page") if self.after else _("Picture removed from the home page")
         return _("New logo") if self.after else _("Logo removed")
 
     @property
@@ -119,7 +121,7 @@ class Change:
     @property
     def is_picture(self) -> bool:
         """Return whether the value is an image file or SVG source, which is not worth showing as text."""
-        return isinstance(self.field, models.ImageField) or str(self.after).startswith("<svg ")
+        return isinstance(self.field, models.FileField) or str(self.after).startswith("<svg ")
 
     @property
     def shortened_old_and_new(self) -> tuple[str, str]:

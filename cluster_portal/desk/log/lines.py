@@ -46,6 +46,8 @@ class LogLine:
     url: str
     # The record itself, unless it has been deleted.
     instance: Model | None
+    # See `Trail.part`.
+    part: int | None = None
     sentences: list[str] = field(default_factory=list)
     changes: list[Change] = field(default_factory=list)
 
@@ -81,7 +83,7 @@ def line_of_same_action(lines: list[LogLine], older: LogLine) -> LogLine | None:
     for line in reversed(lines):
         if line.at - older.at >= SAME_ACTION_WITHIN:
             break
-        if line.by == older.by and line.record == older.record:
+        if line.by == older.by and line.record == older.record and line.part == older.part:
             return line
     return None
 
@@ -112,6 +114,7 @@ def _line_without_description(trail: Trail, row: Any, model_admin: DeskAdmin, re
         name=name,
         url=url,
         instance=record,
+        part=trail.part(row),
     )
 
 

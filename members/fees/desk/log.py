@@ -5,6 +5,7 @@ payer's account or a payment's purpose, which must stay erasable.
 """
 
 from dataclasses import replace
+from operator import attrgetter
 
 from django.db.models import F, Value
 from django.utils.translation import gettext as _
@@ -151,6 +152,7 @@ TRAILS = [
             "log_class_en": F("fee_class__name_en"),
         },
         name=lambda row: row.log_member,
+        part=attrgetter("member_id"),
     ),
     _extend_trail_to_member(Trail(FeeEvent, {Fee: "pgh_obj"}, _describe_fee_change)),
     _extend_trail_to_member(Trail(PaymentNotice, {Fee: "fee"}, describe_notice, at="issued_at", by="issued_by")),

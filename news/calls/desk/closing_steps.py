@@ -9,7 +9,7 @@ from django.db.models import Q
 from django.forms.boundfield import BoundWidget
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
@@ -39,6 +39,7 @@ class ChangeDeadline(CallStep):
     """Closes the call now, or gives it another last day, which opens a closed call again."""
 
     title = _("Close or extend the partner search")
+    log_message = gettext_noop("The time to answer was changed.")
     template = "admin/news/call/deadline.html"
     stale = _("The partner search was closed or extended after you opened this page. Check it and try again.")
     prompts = {"answer_by": _("Enter the last day to answer.")}
@@ -95,6 +96,7 @@ class RecordOutcome(CallStep):
     """Records or corrects what came of the call, when, and which members took part."""
 
     title = _("Record the outcome")
+    log_message = gettext_noop("The outcome was recorded.")
     button = _("Save the outcome")
     template = "admin/news/call/outcome_form.html"
     stale = _("The outcome was saved after you opened this page. Saving again replaces it with what you see here.")

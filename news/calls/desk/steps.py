@@ -3,7 +3,7 @@
 from typing import Any, cast
 
 from django import forms
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import parse_pk
@@ -19,6 +19,7 @@ class AddAnswer(CallStep):
     """Record an answer that a member gave by phone or email. This also works after the deadline."""
 
     title = _("Add an answer")
+    log_message = gettext_noop("An answer was added.")
     button = _("Add to the list")
     prompts = {"member": _("Choose the member.")}
 
@@ -60,6 +61,7 @@ class RemoveAnswer(Step[Post]):
     """Delete the answer given by the query parameter `who`, if it was a mistake or its author asks for it."""
 
     title = _("Remove the answer")
+    log_message = gettext_noop("An answer was removed.")
     is_final = True
     from_address = ("who",)
 

@@ -10,7 +10,7 @@ from django.core.files.base import ContentFile
 from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
@@ -87,6 +87,7 @@ class CopyEvent(Step[Post]):
     """Make a draft of the next event from this one, and lead on to publishing or editing it."""
 
     title = _("Copy to a new date")
+    log_message = gettext_noop("The event was copied to a new date.")
     template = "admin/news/post/copy.html"
     prompts = {"starts_at": DAY_AND_TIME}
 

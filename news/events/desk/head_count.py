@@ -3,7 +3,7 @@
 from typing import Any
 
 from django import forms
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.steps import Preview
@@ -19,6 +19,7 @@ class EnterHeadCount(EventStep):
     """Enter, correct or remove the head count of an event that is over."""
 
     title = _("Enter the head count")
+    log_message = gettext_noop("The head count was entered.")
     button = _("Save")
 
     head_count = forms.IntegerField(

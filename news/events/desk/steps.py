@@ -5,7 +5,7 @@ from typing import Any, cast
 
 from django import forms
 from django.conf import settings
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
@@ -75,6 +75,7 @@ class AddAttendee(EventStep):
     """Register somebody who has telephoned or has come to the door."""
 
     title = _("Add a participant")
+    log_message = gettext_noop("A participant was added.")
     button = _("Add to the list")
     prompts = {"name": _("Enter the first and last name.")}
 
@@ -198,6 +199,7 @@ class RegistrationStep(EventStep):
 
 class GivePlace(RegistrationStep):
     title = _("Give an extra place")
+    log_message = gettext_noop("An extra place was given.")
 
     def preview(self) -> Preview:
         row = self.selected_registration(registering.eligible_waiting_list(self.record))
@@ -213,6 +215,7 @@ class GivePlace(RegistrationStep):
 
 class CancelRegistration(RegistrationStep):
     title = _("Cancel the registration")
+    log_message = gettext_noop("A registration was cancelled.")
     is_final = True
 
     def preview(self) -> Preview:
@@ -231,6 +234,7 @@ class EraseRegistration(RegistrationStep):
     """Erase a registration's personal data, if the person asks for it or it was added by mistake."""
 
     title = _("Erase personal data")
+    log_message = gettext_noop("A participant’s personal data were erased.")
     is_final = True
 
     @classmethod
@@ -261,6 +265,7 @@ class EraseRegistration(RegistrationStep):
 
 class CancelEvent(EventStep):
     title = _("Cancel the event")
+    log_message = gettext_noop("The event was cancelled.")
     is_final = True
 
     reason = forms.CharField(

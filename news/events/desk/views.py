@@ -79,7 +79,7 @@ def add_participant_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
         except registering.RegistrationRefused as refusal:
             step.add_error(None, str(refusal))
         else:
-            post_admin.log_done(request, post, gettext_noop("Add a participant"))
+            post_admin.log_done(request, post, step.log_message)
             return redirect(step.success_url())
     return post_overview(post_admin, request, post, tab="participants", adding=step, is_adding=True)
 

@@ -12,9 +12,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications.models import Application, DecisionRule
+from applications.workflow import joining
 from cluster_portal.desk.log import reading, trails
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.navigation import Subject
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Wording
 from members.certificates import issue_certificate, revoke_certificate
 from members.models import LogIn, Member, Tag, User
@@ -183,7 +185,31 @@ def test_a_new_rule_is_told_against_the_one_before(client, coordinator):
     client.force_login(coordinator)
     DecisionRule.objects.create(voting_days=14)
     DecisionRule.objects.create(voting_days=21)
-    assert re.search(r"Balsavimo trukmė dienomis: 14 → 21", text_of(client))
+    assert "Balsavimo trukmė dienomis: 14 → 21" in text_of(client)
+    assert "ID:" not in text_of(client)
+
+
+def test_a_new_majority_and_quorum_are_told_as_the_form_names_them(client):
+    client.force_login(factories.person(is_staff=True, language="en"))
+    DecisionRule.objects.create(quorum_choice="1/2", approves_by="2/3")
+    DecisionRule.objects.create(quorum_choice="2/3", approves_by="3/4")
+    words = text_of(client)
+    assert "half of the founders → two thirds of the founders" in words
+    assert "at least 2/3 of all entitled founders in favour → at least 3/4 of" in words
+    assert "numerator" not in words
+
+
+def test_the_home_pages_picture_is_not_called_a_logo_or_by_its_stored_name(desk):
+    Identity.objects.update(picture="site/a1b2-1600x900.webp")
+    Identity.objects.update(picture="")
+    assert "Naujas pradžios puslapio paveikslėlis Pradžios puslapio paveikslėlis pašalintas" in text_of(desk)
+
+
+def test_only_a_submitted_application_is_logged_as_withdrawn(desk, applicant):
+    joining.withdraw(factories.application(applicant, name="Slaptas"), applicant)
+    joining.withdraw(factories.submitted(applicant, name="Pateiktas"), applicant)
+    lines = desk.get(LOG, {"of": "applications.application"}).context["lines"]
+    assert {line.name for line in lines} == {"Pateiktas"}
 
 
 def test_a_database_of_before_the_log_knows_what_tags_were_called(client, coordinator):

@@ -10,7 +10,7 @@ from django.utils.translation import override
 
 from members.fees import ledger
 from members.fees.desk import log
-from members.models import BankEntry, FeeClass, FeeSettings, Payment
+from members.models import BankEntry, Billing, FeeClass, FeeSettings, Payment
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.markup import markup
@@ -77,3 +77,19 @@ def test_the_log_makes_no_query_for_each_fee(desk):
         return len(queries)
 
     assert queries_after_adding(1) >= queries_after_adding(4)
+
+
+def test_a_new_entry_fee_is_told_in_euros(desk):
+    FeeSettings.objects.update(entry_fee=150)
+    FeeSettings.objects.update(entry_fee=200)
+    assert "Entry fee: €150 → €200" in markup(desk.get("/admin/log/"))
+
+
+def test_classes_that_are_chosen_together_are_each_told_of_their_member(desk):
+    classes = {"Alfa": "Maža", "Beta": "Vidutinė", "Gama": "Didelė"}
+    for member, name in classes.items():
+        fee_class = FeeClass.objects.create(name_lt=name, amount=100)
+        Billing.objects.create(member=factories.member(member), fee_class=fee_class)
+    lines = desk.get("/admin/log/?of=members.feesettings").context["lines"]
+    for member, name in classes.items():
+        assert [line.sentences for line in lines if line.name == member] == [[f"Class of fee chosen by hand: {name}"]]

@@ -150,7 +150,7 @@ def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place
     assert desk.post(cancel).status_code == 302
     assert statuses(event) == {"Žilvinas": "coming", "Ona": "cancelled", "Jonas": "coming"}
     assert "Peržiūrėkite sąrašą" in desk.post(cancel).text
-    assert "Atšaukti registraciją" in desk.get("/admin/log/").text
+    assert "Registracija atšaukta" in desk.get("/admin/log/").text
 
 
 def test_an_extra_place_goes_out_of_turn(desk, event):
