@@ -19,6 +19,7 @@ from django.views.decorators.http import require_safe
 
 from applications import emails, submitted_copy
 from applications.exceptions import Refused, WrongStatus
+from applications.form.previews import render_page_preview
 from applications.form.sections import (
     missing_answers_with_urls,
     next_incomplete_section,
@@ -35,16 +36,14 @@ from applications.permissions import is_applicant, may_edit, may_withdraw
 from applications.shown_answers import present_answers
 from applications.terms import Progress, transfer_details
 from applications.workflow import joining
-from applications.workflow.admission import already_member_message, build_unsaved_member
 from applications.workflow.terms import meet_terms
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
 from cluster_portal.mail.models import LETTER, OutgoingMail
-from members.directory import member_page
 from members.models import User
-from members.permissions import logged_in_user_or_403
+from members.permissions import logged_in_user_or_403, roles_of
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -114,17 +113,16 @@ def _last_question_time(application: Application, person: User) -> datetime | No
 
 
 # The stages of the progress indicator on the status page.
-PROGRESS_STAGES = {
+PROGRESS_STAGES: "dict[str, StrOrPromise]" = {
     Status.SUBMITTED: _("Review"),
     Status.VOTING: _("Founders vote"),
     Status.APPROVED: _("Decision"),
     Status.ADMITTED: _("Member"),
 }
 # Statuses that have no stage of their own, and the stage at which each is shown.
-SHOWN_AT_STAGE = {
+SHOWN_AT_STAGE: dict[str, str] = {
     Status.INFORMATION_REQUESTED: Status.SUBMITTED,
     Status.LAPSED: Status.VOTING,
-    Status.REJECTED: Status.VOTING,
 }
 
 
@@ -142,7 +140,7 @@ class AnswerForm(Prompts, forms.Form):
 def application_list(request: HttpRequest) -> HttpResponse:
     """List the applications in which the user is the applicant or a colleague, and what the user's draft lacks."""
     person = logged_in_user_or_403(request)
-    applications = list(Application.objects.shown_to(person).select_related("applicant"))
+    applications = list(Application.objects.shown_to(person).select_related("applicant", "member"))
     drafts = (one for one in applications if one.status == Status.DRAFT and one.applicant == person)
     draft = next(drafts, None)
     context = {
@@ -196,8 +194,9 @@ def application_status_view(
         "closing_reason": FOR_APPLICANT.get(application.closing_reason, ""),
         "is_applicant": is_applicant(request.user, application),
         "may_edit": may_edit(request.user, application),
+        "may_edit_member": application.member and roles_of(request.user).may_edit(application.member),
         "may_withdraw": may_withdraw(request.user, application),
-        "steps": progress_steps(public_status, has_vote=has_vote),
+        "steps": progress_steps(application.standing, has_vote=has_vote),
         "voting_time": describe_voting_period(rule.voting_days),
         "voted_by": timezone.localdate() + timedelta(days=rule.voting_days),
         "sections": application.section_choices,
@@ -210,15 +209,16 @@ def application_status_view(
     return render(request, "applications/detail.html", context, status=status)
 
 
-def progress_steps(public_status: Status, *, has_vote: bool = True) -> "list[tuple[StrOrPromise, str]]":
+def progress_steps(standing: str, *, has_vote: bool = True) -> "list[tuple[StrOrPromise, str]]":
     """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
 
-    The class is "is-done", "is-current" or empty. No stage is marked if the application was withdrawn or closed.
+    The class is "is-done", "is-current" or empty. There are no stages if the application failed, or its member is not
+    active.
     """
     stages = {status: label for status, label in PROGRESS_STAGES.items() if has_vote or status != Status.VOTING}
-    current = SHOWN_AT_STAGE.get(public_status, public_status)
+    current = SHOWN_AT_STAGE.get(standing, standing)
     if current not in stages:
-        return [(label, "") for label in stages.values()]
+        return []
     current_index = list(stages).index(current)
     steps: list[tuple[StrOrPromise, str]] = []
     for index, label in enumerate(stages.values()):
@@ -264,26 +264,8 @@ def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: 
 
 @require_safe
 def directory_preview_view(request: HttpRequest, pk: int) -> HttpResponse:
-    """Show how the organisation's directory page would look after admission.
-
-    The member is created and rendered in a transaction that is then rolled back.
-    """
-    application = get_own_application_or_404(request, pk)
-    if message := already_member_message(application):
-        messages.error(request, message)
-        return redirect(application)
-    logo = application.logo_file
-    logo_url = logo.get_absolute_url() if logo else ""
-    with transaction.atomic():
-        member = build_unsaved_member(application)
-        member.name = str(application)
-        member.joined_on = None
-        member.takes_messages = False
-        member.save()
-        member.areas.set(application.areas.all())
-        response = member_page.render_uncached_preview(request, member.slug, "applications/preview.html", logo_url)
-        transaction.set_rollback(True)
-    return response
+    """Show how the organisation's directory page would look after admission."""
+    return render_page_preview(request, get_own_application_or_404(request, pk))
 
 
 @preserves_unsent_input

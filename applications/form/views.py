@@ -19,6 +19,7 @@ from django.utils.translation import gettext as _
 from applications.exceptions import Incomplete, Refused, WrongStatus
 from applications.form.consent import ConsentForm
 from applications.form.forms import SectionForm, display_value
+from applications.form.previews import build_preview_member
 from applications.form.sections import (
     SECTION_FORMS,
     SECTION_TITLES,
@@ -34,7 +35,6 @@ from applications.models.answers import ANSWERS
 from applications.models.own_questions import own_answers_of
 from applications.permissions import is_applicant, may_edit, may_see_status
 from applications.workflow import joining
-from applications.workflow.admission import build_unsaved_member
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
@@ -370,7 +370,7 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         **step_numbers(application, "review"),
     }
     if application.name:
-        context["cards"] = build_member_cards([build_unsaved_member(application)], words=[])
+        context["cards"] = build_member_cards([build_preview_member(application)], words=[])
     if depends_on_size(fee_classes := list(FeeClass.objects.all())):
         context["fee_class"] = class_for_employee_count(application.employees, fee_classes)
     return render(request, "applications/review.html", context, status=422 if request.method == "POST" else 200)

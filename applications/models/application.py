@@ -516,6 +516,23 @@ class Application(Organisation):
             return self.status_before_decision
         return self.status
 
+    @property
+    def standing(self) -> str:
+        """Return `public_status`, or the status of the admitted member if that is suspended or former."""
+        if self.member and self.member.status != Member.Status.ACTIVE:
+            return self.member.status
+        return self.public_status
+
+    @property
+    def admitted_on(self) -> date | None:
+        """Return the day of admission. The member's joining day is earlier if backdated, and later after a return."""
+        if self.member is None:
+            return None
+        days = [timezone.localdate(row.pgh_created_at) for row in self.history.filter(status=Status.ADMITTED)]
+        if self.member.joined_on:
+            days.append(self.member.joined_on)
+        return min(days, default=None)
+
 
 class Attachment(KeptFile):
     """A file uploaded with an application, or exchanged after its approval."""

@@ -130,7 +130,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
     form = ProfileForm(typed_before or request.POST or None, instance=member)
     if request.method == "POST" and form.is_valid():
         if "_preview" in request.POST:
-            return _render_public_page_preview(request, form)
+            return member_page.render_preview(request, lambda: Member.objects.get(pk=form.save().pk))
         form.save()
         record_confirmation(member, logged_in_user_or_403(request))
         if edits := form.edits():
@@ -166,14 +166,6 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
         "unreachable": BadAddress.objects.filter(address__in=member.representatives.values("user__email")),
     }
     return render(request, "members/my_organisation.html", context)
-
-
-def _render_public_page_preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
-    """Render the public page with the valid form's values, by saving them and rolling the transaction back."""
-    with transaction.atomic():
-        response = member_page.render_uncached_preview(request, form.save().slug)
-        transaction.set_rollback(True)
-    return response
 
 
 @preserves_unsent_input

@@ -20,6 +20,7 @@ from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, LongTextField, unaccented_lower_words
+from cluster_portal.base.text.links import remove_links
 from cluster_portal.base.uploads.files import RowFileField
 from members.models import Member, User
 from members.people.represented import members_represented_by
@@ -199,6 +200,8 @@ class Post(EventDetails, CallDetails, PageDetails):
         # Nobody uploads and describes the photographs a second time for a translation.
         if self.kind.is_news and self.first_picture and "<img " not in html:
             html += text.pictures_as_paragraphs(self.body_lt)
+        if self.member and self.member.status != Member.Status.ACTIVE:
+            html = remove_links(html, *(address.get_absolute_url() for address in self.member.addresses.all()))
         return mark_safe(text.make_html_responsive(html))
 
     @property

@@ -44,6 +44,7 @@ def word(secret):
 
 FOR_MEMBERS = {
     "post title",
+    "page title",
     "document name",
     "document content",
     "listed name",
@@ -69,6 +70,8 @@ SECRETS = FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | PROPOSALS | ANSWER | PART
 FINDS = {
     "stranger": set(),
     "applicant": set(),
+    "with-draft": set(),
+    "with-former-members-code": set(),
     "of-former-member": set(),
     "of-suspended-member": set(),
     "removed": set(),
@@ -140,9 +143,15 @@ def create_portal():
     beta = factories.member("Atvykstanti įmonė", pk=KEYS[1], slug="beta")
     gama = factories.member("Gama", pk=KEYS[2], contact_email="contact-without-role@example.org")
     suspended = factories.member("Sustabdytas")
-    former = factories.member("Buvęs")
+    former = factories.member("Buvęs", company_code=factories.company_code(0))
 
     factories.submitted(factories.person("applicant@example.org"))
+    drafts = [
+        factories.application(factories.person("with-draft@example.org")),
+        factories.application(
+            factories.person("with-former-members-code@example.org"), company_code=former.company_code
+        ),
+    ]
     factories.person("contact-without-role@example.org")
     other_areas = [area for area in DeskArea.values if area != DeskArea.NEWS]
     staff = factories.person("staff-without-news@example.org", is_staff=True, desk_areas=other_areas)
@@ -169,6 +178,9 @@ def create_portal():
     minutes = factories.call("gama", pk=KEYS[2], title_lt=word("post title"), members_only=True, member=gama)
     content = ContentFile(f"%PDF-1.4 {word('document content')} %%EOF".encode())
     Document(pk=KEYS[0], post=minutes).keep(f"{word('document name')}.pdf", "application/pdf", content)
+    factories.call("buvusio", title_lt=word("post title"), members_only=True, member=former)
+    linked = {"is_page": True, "linked_from": Post.LinkedFrom.FOOTER, "status": "published", "members_only": True}
+    Post.objects.create(slug="tvarka", title_lt=word("page title"), body_lt="Tekstas", **linked)
 
     represent(factories.founder("Steigėjas"), "editor-of-founder")
     decided = [questions.closed(secret_question(staff, electorate)) for electorate in ("members", "founders")]
@@ -186,6 +198,7 @@ def create_portal():
         traces[f"{name} phone"] = [number.encode(), number.replace(" ", "").encode()]
     paths = [reverse("admin:mail_outgoingmail_change", args=[mail.pk]) for mail in OutgoingMail.objects.all()]
     paths += [f"/admin/members/member/{member.pk}/" for member in (alfa, beta, gama, suspended)]
+    paths += [reverse("applications:preview", args=[draft.pk]) for draft in drafts]
     for question in (*decided, under_way):
         paths += question_paths(question, [beta, suspended])
     for question in decided:

@@ -1,0 +1,68 @@
+"""Tests that an admitted application's pages follow the membership."""
+
+from datetime import date
+
+import pytest
+
+from members.models import Member
+from news.models import Post
+from tests.support import factories
+from tests.support.markup import markup
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def application(client, applicant, coordinator, founders):
+    client.force_login(applicant)
+    return factories.in_status("admitted", applicant, coordinator, founders)
+
+
+def change_member(application, **fields):
+    Member.objects.filter(pk=application.member_id).update(**fields)
+
+
+@pytest.mark.parametrize(
+    ("status", "badge", "sentence"),
+    [
+        ("active", "Member", "Your organisation is a member of the cluster."),
+        ("suspended", "Membership suspended", "was admitted on 4 May 2021. Its membership is suspended."),
+        ("former", "Membership ended", "was admitted on 4 May 2021. Its membership has ended."),
+    ],
+)
+def test_the_applicant_reads_how_the_membership_stands(client, application, status, badge, sentence):
+    change_member(application, status=status, joined_on=date(2021, 5, 4))
+    page = markup(client.get(f"/en/applications/{application.pk}/")).replace("\xa0", " ")
+    assert sentence in page
+    assert (">Member<" in page) is (status == "active")
+    assert f">{badge}<" in markup(client.get("/en/applications/"))
+
+
+@pytest.mark.parametrize("status", ["active", "suspended", "former"])
+@pytest.mark.parametrize("is_representative", [True, False])
+def test_the_applicant_gets_only_links_that_open(client, application, status, is_representative):
+    change_member(application, status=status)
+    if not is_representative:
+        application.member.representatives.all().delete()
+    page = client.get(application.get_absolute_url()).text
+    for url in (application.member.get_absolute_url(), f"/mano-organizacija/{application.member.slug}/"):
+        assert (f'href="{url}"' in page) is (status == "active" and client.get(url).status_code == 200)
+
+
+@pytest.mark.parametrize("status", ["active", "suspended", "former"])
+def test_the_desk_links_to_the_public_page_while_there_is_one(desk, application, status):
+    change_member(application, status=status)
+    page = desk.get(f"/admin/applications/application/{application.pk}/", follow=True).text
+    assert application.reference in page
+    assert (application.member.get_absolute_url() in page) is (status == "active")
+
+
+@pytest.mark.parametrize("status", ["active", "suspended", "former"])
+def test_the_announcement_links_to_the_public_page_while_there_is_one(client, application, status):
+    first_slug = application.member.slug
+    change_member(application, status=status, slug="pervadinta")
+    post = Post.objects.get(member=application.member)
+    for news, members in (("/naujienos/", "/nariai/"), ("/en/news/", "/en/members/")):
+        page = client.get(f"{news}{post.slug}/").text
+        assert application.legal_name in page
+        assert (f'href="{members}{first_slug}/"' in page) is (status == "active")
