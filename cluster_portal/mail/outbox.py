@@ -70,7 +70,7 @@ class Letter:
 
     @property
     def preview_html(self) -> SafeString:
-        """Render the plain text for the desk. The portal's URLs are no links, as some open only for the recipient."""
+        """Render the plain text for the desk. The portal's URLs are not links: some open only for the recipient."""
         lines = [line.removeprefix("> ") for line in self.text.replace("\n>\n", "\n\n").splitlines()]
         return remove_links(as_typed("\n".join(lines)), settings.SITE_URL, LEAVE_MARK)
 

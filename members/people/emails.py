@@ -114,7 +114,7 @@ def email_yearly_confirmation_request(asked: YearlyConfirmation, owner: User, pa
     else:
         kind = "confirmation_reminder"
     link = translate_url(settings.SITE_URL + path, owner.language)
-    _email_users(kind, [owner], asked.member, roles=roles_at(asked.member, "owner"), link=link)
+    _email_users(kind, [owner], asked.member, roles=roles_at(asked.member, "owner"), confidential=True, link=link)
 
 
 def email_departure_notice(announced: Departure) -> None:
@@ -267,6 +267,7 @@ def email_message_to_member(
         template="members/emails/message",
         context={"member": member, "by": by, "sender": sender, "text": text, "is_passed_on": not to},
         topic=organisation_topic(member),
+        kind=LETTER,
         confidential=True,
         about=subject,
         reply_to=by.email,

@@ -255,6 +255,7 @@ def _format_field_value(field: models.Field, value: Any) -> str:
     if field.name == "change_message":
         return str(describe_admin_log_entry(LogEntry(change_message=value), None)[0])
     if field.name == "fields":
+        # This is a `DraftEdit` of the app above, whose string lists the labels of its fields.
         return str(field.model(fields=value))
     return format_field_value(field, value)
 

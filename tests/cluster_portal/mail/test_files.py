@@ -7,6 +7,7 @@ import pytest
 from aiosmtpd.smtp import SMTP
 from django.core.files.base import ContentFile
 from django.db import InternalError, connection, transaction
+from django.utils import timezone
 
 from cluster_portal.base.uploads.disk import Disk
 from cluster_portal.mail import delivery, mailbox, outbox
@@ -149,6 +150,7 @@ def test_a_file_is_deleted_after_an_older_version_has_deleted_its_text():
 def test_the_download_names_the_file_and_erasing_its_last_recipient_deletes_it(client):
     person = factories.person("a@example.org")
     with_file("a", "b")
+    OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
     assert NAME in str(downloaded(client)[0])
     outbox.erase_email_address("a@example.org", "erased@example.invalid")

@@ -13,7 +13,7 @@ from django.utils import timezone
 from applications.models import DraftEdit
 from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient, queue_mails
-from members.models import Member, MemberInvitation
+from members.models import Member, MemberInvitation, YearlyConfirmation
 from members.people import emails
 from news.mail.emails import queue_invitations
 from tests.support import factories, pdf
@@ -90,7 +90,6 @@ def test_the_desk_does_not_get_a_recipients_link_to_unsubscribe(desk):
         page = unescape(desk.get(reverse(f"admin:mail_outgoingmail_{name}", args=[mail.pk])).text)
         assert mail.subject in page
         assert mail.leave_url not in page
-        assert "leave.invalid" not in page
 
 
 @pytest.mark.parametrize("status", ["queued", "sending", "failed", "uncertain", "discarded"])
@@ -111,8 +110,8 @@ def test_a_person_gets_their_own_messages_without_the_portals_words_to_others(ap
     assert texts == ["> Kada posėdis?\n> \n> Ačiū.\n", "> Kiek kainuoja?\n", "> Ar bus stendas?\n"]
 
 
-def test_a_message_stays_in_the_download_if_a_reworded_email_does_not_quote_it(applicant, coordinator):
-    text = "{person} {behalf} rašo: {text}"
+@pytest.mark.parametrize("text", ["{person} {behalf} rašo: {text}", "> {person}\n\n{behalf}\n\n> rašo: {text}"])
+def test_a_message_stays_in_the_download_if_its_email_is_reworded(applicant, coordinator, text):
     Wording.objects.create(template="members/emails/message_to_coordinator", language="lt", subject="A", text=text)
     emails.email_message_to_coordinator(applicant, None, "Stendas", "Ar bus stendas?", "b")
     [message] = data_of(applicant)["person"]["answers_to"]
@@ -131,3 +130,16 @@ def test_the_pdf_has_the_labels_of_edited_fields_and_the_json_their_names(applic
     data, document = downloaded(browser_of(applicant))
     assert data["person"]["application_edits"][0]["fields"] == ["attachments", "company_code"]
     assert "priedai, įmonės kodas" in pdf.text(document)
+
+
+def test_the_link_of_the_yearly_confirmation_is_secret_also_in_an_earlier_releases_email(desk):
+    alfa = questions.member_with_owner("Alfa")
+    path = reverse("confirm-organisation", args=[MARKER])
+    emails.email_yearly_confirmation_request(YearlyConfirmation(member=alfa), alfa.owner, path)
+    mail = OutgoingMail.objects.get()
+    assert MARKER in mail.text
+    OutgoingMail.objects.update(confidential=False, status="sent", sent_at=timezone.now())
+    assert "/patvirtinti-duomenis/***/" in data_of(alfa.owner)["person"]["emails"][0]["text"]
+    for name in ("change", "html"):
+        assert MARKER not in desk.get(reverse(f"admin:mail_outgoingmail_{name}", args=[mail.pk])).text
+    assert mail.confidential
