@@ -185,14 +185,18 @@ class RegistrationStep(EventStep):
             raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
         return row
 
+    def next_in_line(self, row: Registration) -> list[Registration]:
+        """Return the waiting registration, if any, that gets the place if `row` is cancelled."""
+        if not self.record.is_ahead or row.status != Registration.State.COMING:
+            return []
+        return list(registering.eligible_waiting_list(self.record)[:1])
+
     def describe_who_gets_place(self, row: Registration) -> list[str]:
         """Return sentences that name the waiting person who gets the place if the registration `row` is cancelled.
 
         A second sentence warns if that person cannot be emailed. The list is empty if nobody gets a place.
         """
-        if not self.record.is_ahead or row.status != Registration.State.COMING:
-            return []
-        first = list(registering.eligible_waiting_list(self.record)[:1])
+        first = self.next_in_line(row)
         message = gettext("The place goes to %(name)s, who is first on the waiting list.")
         return [message % {"name": one} for one in first] + describe_unreachable_people(first)
 
@@ -221,7 +225,8 @@ class CancelRegistration(RegistrationStep):
     def preview(self) -> Preview:
         row = self.selected_registration(self.record.registrations.active())
         sentence = gettext("%(name)s will be removed from the list.") % {"name": row}
-        return Preview([sentence, *self.describe_who_gets_place(row)], registration_recipients([row]))
+        recipients = registration_recipients([row, *self.next_in_line(row)])
+        return Preview([sentence, *self.describe_who_gets_place(row)], recipients)
 
     def take(self, by: User) -> str:
         """Cancel the registration, email the person, pass their place to the waiting list, and return a message."""

@@ -147,6 +147,7 @@ def test_nobody_is_added_to_a_post_that_is_no_event(desk, event):
 def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place(desk, event):
     cancel = step(event, f"cancel-registration/?who={event.registrations.get(name='Ona').pk}")
     assert "Vietą gaus pirmasis laukiančiųjų sąraše: Jonas." in desk.get(cancel).text
+    assert "jonas@example.org" in desk.get(cancel).text
     assert desk.post(cancel).status_code == 302
     assert statuses(event) == {"Žilvinas": "coming", "Ona": "cancelled", "Jonas": "coming"}
     assert "Peržiūrėkite sąrašą" in desk.post(cancel).text
