@@ -525,7 +525,7 @@ class Application(Organisation):
 
     @property
     def admitted_on(self) -> date | None:
-        """Return the day of admission. The member's joining day is earlier if backdated, and later after a return."""
+        """Return the day on which the admission was recorded, or the member's joining day if that is earlier."""
         if self.member is None:
             return None
         days = [timezone.localdate(row.pgh_created_at) for row in self.history.filter(status=Status.ADMITTED)]

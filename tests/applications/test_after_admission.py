@@ -34,6 +34,7 @@ def test_the_applicant_reads_how_the_membership_stands(client, application, stat
     change_member(application, status=status, joined_on=date(2021, 5, 4))
     page = markup(client.get(f"/en/applications/{application.pk}/")).replace("\xa0", " ")
     assert sentence in page
+    assert "Invite a colleague" not in page
     assert (">Member<" in page) is (status == "active")
     assert f">{badge}<" in markup(client.get("/en/applications/"))
 
