@@ -31,7 +31,7 @@ from applications.models.vote import describe_answer
 from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
-from cluster_portal.base.forms.changes import Change, get_forward_field, snapshot_field_values
+from cluster_portal.base.forms.changes import Change, snapshot_field_values
 from cluster_portal.base.history import acting_user_pk, tracked_field_names
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.log.trails import Trail, Words, describe_history_row, history_table_trail
@@ -208,7 +208,7 @@ def _describe_rule_change(row: Model, before: Model | None) -> Words:
     new = DecisionRule(**snapshot_field_values(row, names))
     changes = [change for change in changes if change.field.name not in names]
     if old.majority != new.majority:
-        changes.append(Change(get_forward_field(DecisionRule, "threshold"), old.majority, new.majority))
+        changes.append(Change(TextField(_("Majority"), "majority"), old.majority, new.majority))
     if old.quorum_choice != new.quorum_choice:
         changes.append(Change(TextField(_("Quorum"), "quorum"), old.quorum_in_words, new.quorum_in_words))
     return sentence, changes

@@ -40,6 +40,8 @@ from members.vocabulary.loading import BY_LOADING
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
+    from cluster_portal.base.history_types import HistoryRow
+
 Describer = Callable[[Any, Any], Words]
 
 
@@ -97,6 +99,14 @@ def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent |
         return _("Represented by %(person)s (%(role)s)") % values, []
     _sentence, changes = describe_history_row(row, before)
     return str(row.user), changes
+
+
+def _describe_rights_change(row: "HistoryRow", before: "HistoryRow | None") -> Words:
+    """Compare a new account with an ordinary one, because a successor's is created with all its rights."""
+    sentence, changes = describe_history_row(row, before)
+    if row.pgh_label == "insert":
+        _sentence, changes = describe_history_row(row, User())
+    return sentence, changes
 
 
 def describe_log_in(log_in: LogIn, before: None) -> Words:
@@ -225,7 +235,7 @@ TRAILS = [
         describe=_make_message_describer(_("Certificate no. %(number)s is revoked."), number=str),
     ),
     Trail(Transfer, {Transfer: "pk"}, _describe_import_or_download, at="at", by="person", has_page=False),
-    history_table_trail(User),
+    history_table_trail(User, words=_describe_rights_change),
     Trail(LogIn, {User: "user"}, describe_log_in, at="at", by="user", only=Q(user__desk_areas__len__gt=0)),
     history_table_trail(Area),
     history_table_trail(Tag, only=~Q(pgh_label=KNOWN) & ~BY_LOADING),

@@ -8,7 +8,7 @@ from django.contrib.postgres.expressions import ArraySubquery
 from django.db import models
 from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
@@ -192,6 +192,7 @@ class TagAdmin(DeskAdmin):
             was_asked = "asked" in request.POST
             return self.show(request, "admin/members/tag/merge.html", _("Merge tags"), tags=tags, was_asked=was_asked)
         kept.absorb(Tag.objects.filter(pk__in=[tag.pk for tag in tags]))
+        self.log_done(request, kept, gettext_noop("Other tags were merged into this one."))
         self.message_user(request, _("The chosen tags are now “%(tag)s”.") % {"tag": kept.name_lt}, messages.SUCCESS)
         return None
 

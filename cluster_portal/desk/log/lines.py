@@ -47,7 +47,7 @@ class LogLine:
     # The record itself, unless it has been deleted.
     instance: Model | None
     # See `Trail.part`.
-    part: int | None = None
+    part: object = None
     sentences: list[str] = field(default_factory=list)
     changes: list[Change] = field(default_factory=list)
 
@@ -161,7 +161,7 @@ def historical_name(row: Any, model_admin: DeskAdmin) -> str:
     model = model_admin.model
     if getattr(row, "pgh_tracked_model", None) is not model:
         return ""
-    if hasattr(model, "name") and not hasattr(row, "name"):
+    if hasattr(model, "name") and not hasattr(row, "name") and not hasattr(row, "name_lt"):
         return ""
     old_values = {
         model_field.attname: getattr(row, model_field.attname)

@@ -70,7 +70,7 @@ class Trail:
     # True if two rows with the same description are two things, as equal payments are. A log line then lists both.
     may_repeat: bool = False
     # A function that tells apart the rows of one record that must not share a log line.
-    part: Callable[[Model], int | None] = lambda row: None
+    part: Callable[[Model], object] = lambda row: None
 
     @property
     def record_model(self) -> type[Model]:

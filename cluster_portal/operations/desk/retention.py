@@ -1,5 +1,6 @@
 """The desk's page for setting retention periods, which also shows what the next nightly run will erase."""
 
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
@@ -7,6 +8,7 @@ from django import forms
 from django.contrib import messages
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.core.exceptions import PermissionDenied
+from django.db.models import Value
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
@@ -15,8 +17,10 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import recent_revisions
+from cluster_portal.desk.log.trails import Words, history_table_trail
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
+from cluster_portal.identity.models import Identity
 from cluster_portal.operations.models import RetentionPeriod
 from cluster_portal.operations.retention import RULES, Rule, last_runs, retention_days_by_rule
 
@@ -106,3 +110,22 @@ def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     return [path("retention/", site.admin_view(partial(retention_page, site)), name="retention")]
+
+
+def _describe_period_change(row: RetentionPeriod, before: RetentionPeriod | None) -> Words | None:
+    """Describe a row of the history, which has a period's fields. The first one is compared with the default."""
+    rule = RULES.get(row.name)
+    if rule is None:
+        return None
+    values = {"data": rule.title, "old": (before or rule).days, "new": row.days}
+    return _("%(data)s (days): %(old)d → %(new)d") % values, []
+
+
+# Periods have no admin of their own, so the log lists them among the cluster's data.
+TRAIL = replace(
+    history_table_trail(RetentionPeriod, words=_describe_period_change, has_page=False),
+    about={Identity: "cluster"},
+    annotations={"cluster": Value(1)},
+    name=lambda row: _("How long data are kept"),
+    part=lambda row: "retention",
+)

@@ -87,7 +87,8 @@ class ChangeDeadline(CallStep):
         day = self.cleaned_data["answer_by"]
         if day is None:
             close_call(self.record)
-            return gettext("The partner search is closed.")
+            self.log_message = gettext_noop("The partner search is closed.")
+            return gettext(self.log_message)
         save_call(self.record, answer_by=day, is_closed_early=False)
         return gettext("Members can answer until %(day)s.") % {"day": date_format(day, "DATE_FORMAT")}
 

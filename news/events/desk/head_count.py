@@ -19,7 +19,7 @@ class EnterHeadCount(EventStep):
     """Enter, correct or remove the head count of an event that is over."""
 
     title = _("Enter the head count")
-    log_message = gettext_noop("The head count was entered.")
+    log_message = gettext_noop("The head count was changed.")
     button = _("Save")
 
     head_count = forms.IntegerField(

@@ -18,6 +18,7 @@ from cluster_portal.desk.models import Note
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Wording
+from cluster_portal.operations.models import RetentionPeriod
 from members.certificates import issue_certificate, revoke_certificate
 from members.models import LogIn, Member, Tag, User
 from members.privacy.erasure import anonymise
@@ -203,6 +204,32 @@ def test_the_home_pages_picture_is_not_called_a_logo_or_by_its_stored_name(desk)
     Identity.objects.update(picture="site/a1b2-1600x900.webp")
     Identity.objects.update(picture="")
     assert "Naujas pradžios puslapio paveikslėlis Pradžios puslapio paveikslėlis pašalintas" in text_of(desk)
+
+
+def test_a_merge_of_tags_names_both(desk):
+    kept, removed = (Tag.objects.create(name_lt=name).pk for name in ("lazeriai", "lazeris"))
+    desk.post("/admin/members/tag/", {"action": "merge", "_selected_action": [kept, removed], "kept": kept})
+    lines = desk.get(LOG, {"of": "members.tag"}).context["lines"]
+    told = [(line.name, sentence) for line in lines for sentence in line.sentences]
+    assert ("lazeris", "Pašalinta") in told
+    assert ("lazeriai", "Prie šios žymos prijungtos kitos") in told
+
+
+def test_an_account_that_is_created_with_rights_is_told_with_them(desk, coordinator, applicant):
+    assert "Koordinatoriaus darbuotojas: ne → taip" in text_of(desk, f"{LOG}?of=members.user:{coordinator.pk}")
+    assert "→" not in text_of(desk, f"{LOG}?of=members.user:{applicant.pk}")
+
+
+def test_a_new_retention_period_is_told_against_the_default_and_then_the_one_before(desk):
+    RetentionPeriod.objects.create(name="proposals", days=100)
+    RetentionPeriod.objects.update(days=200)
+    assert re.search(r"autoriai \(dienomis\): 365 → 100 .+autoriai \(dienomis\): 100 → 200", text_of(desk))
+
+
+def test_an_emails_text_is_reworded_and_restored_rather_than_created_and_removed(desk):
+    Wording.objects.create(template="applications/emails/please_vote", language="lt", subject="A", text="A").delete()
+    [line] = desk.get(LOG, {"of": "mail.wording"}).context["lines"]
+    assert line.sentences == ["Pakeistas pradinis tekstas", "Grąžintas pradinis tekstas"]
 
 
 def test_only_a_submitted_application_is_logged_as_withdrawn(desk, applicant):
