@@ -225,8 +225,15 @@ def _colleague_audit_trails() -> list[Trail]:
 
 
 DECIDED_AT_MEETING = ApplicationHistory.objects.filter(meeting=OuterRef("pgh_obj")).order_by("pk")
-# The tables of this app that appear in the desk's log.
+# The tables of this app that appear in the desk's log. The rows of one transaction are told in this order.
 TRAILS = [
+    Trail(
+        VoteHistory,
+        {Application: "ballot__application"},
+        adapt_for_audit_log(describe_vote_row),
+        only=Q(ballot__question=None),
+    ),
+    Trail(RecusalHistory, {Application: "ballot__application"}, adapt_for_audit_log(describe_recusal_row)),
     Trail(
         ApplicationHistory,
         {Application: "pgh_obj"},
@@ -235,13 +242,6 @@ TRAILS = [
         only=~Q(status=Status.DRAFT) & Q(pgh_obj__submitted_at__isnull=False),
     ),
     Trail(BallotHistory, {Application: "application"}, adapt_for_audit_log(describe_ballot_row), only=Q(question=None)),
-    Trail(
-        VoteHistory,
-        {Application: "ballot__application"},
-        adapt_for_audit_log(describe_vote_row),
-        only=Q(ballot__question=None),
-    ),
-    Trail(RecusalHistory, {Application: "ballot__application"}, adapt_for_audit_log(describe_recusal_row)),
     # A meeting has no page of its own, so a new number of its minutes is listed under its first application.
     replace(
         history_table_trail(Meeting, only=Q(pgh_label="update")),

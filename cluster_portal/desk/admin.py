@@ -487,7 +487,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             raise PermissionDenied
         message = step.take(request.user)
         if step.log_message:
-            self.log_change(request, step.record, step.log_message)
+            self.log_done(request, step.record, step.log_message)
         messages.add_message(request, step.message_level, str(message))
         return redirect(step.success_url())
 

@@ -232,6 +232,12 @@ def test_an_emails_text_is_reworded_and_restored_rather_than_created_and_removed
     assert line.sentences == ["Pakeistas pradinis tekstas", "Grąžintas pradinis tekstas"]
 
 
+def test_the_deciding_vote_is_told_before_the_result(desk, applicant, coordinator, founders):
+    factories.approved(applicant, coordinator, founders)
+    [line] = desk.get(LOG, {"by": founders[2].voter.pk}).context["lines"]
+    assert line.sentences[-1].startswith("Balsavimas baigtas")
+
+
 def test_only_a_submitted_application_is_logged_as_withdrawn(desk, applicant):
     joining.withdraw(factories.application(applicant, name="Slaptas"), applicant)
     joining.withdraw(factories.submitted(applicant, name="Pateiktas"), applicant)

@@ -4,6 +4,7 @@ from datetime import timedelta
 from io import BytesIO, StringIO
 
 import pytest
+from django.contrib.admin.models import LogEntry
 from django.core.management import call_command
 from openpyxl import load_workbook
 from pypdf import PdfReader
@@ -152,6 +153,7 @@ def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place
     assert statuses(event) == {"Žilvinas": "coming", "Ona": "cancelled", "Jonas": "coming"}
     assert "Peržiūrėkite sąrašą" in desk.post(cancel).text
     assert "Registracija atšaukta" in desk.get("/admin/log/").text
+    assert LogEntry.objects.get().object_repr == ""  # A stored title would stay in the writer's language.
 
 
 def test_an_extra_place_goes_out_of_turn(desk, event):
