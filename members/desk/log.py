@@ -40,7 +40,6 @@ from members.vocabulary.loading import BY_LOADING
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-    from cluster_portal.base.history_types import HistoryRow
 
 Describer = Callable[[Any, Any], Words]
 
@@ -101,12 +100,11 @@ def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent |
     return str(row.user), changes
 
 
-def _describe_rights_change(row: "HistoryRow", before: "HistoryRow | None") -> Words:
-    """Compare a new account with an ordinary one, because a successor's is created with all its rights."""
-    sentence, changes = describe_history_row(row, before)
-    if row.pgh_label == "insert":
-        _sentence, changes = describe_history_row(row, User())
-    return sentence, changes
+def _describe_rights_change(row: User, before: User | None) -> Words:
+    """Describe a row of the history, which has an account's rights. A successor's account has them from the start."""
+    if before is None and row.is_staff:
+        return _("Given access to the desk"), []
+    return describe_history_row(row, before)
 
 
 def describe_log_in(log_in: LogIn, before: None) -> Words:

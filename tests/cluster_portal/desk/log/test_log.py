@@ -216,8 +216,8 @@ def test_a_merge_of_tags_names_both(desk):
 
 
 def test_an_account_that_is_created_with_rights_is_told_with_them(desk, coordinator, applicant):
-    assert "Koordinatoriaus darbuotojas: ne → taip" in text_of(desk, f"{LOG}?of=members.user:{coordinator.pk}")
-    assert "→" not in text_of(desk, f"{LOG}?of=members.user:{applicant.pk}")
+    assert "Suteikta teisė dirbti darbastalyje" in text_of(desk, f"{LOG}?of=members.user:{coordinator.pk}")
+    assert "Suteikta" not in text_of(desk, f"{LOG}?of=members.user:{applicant.pk}")
 
 
 def test_a_new_retention_period_is_told_against_the_default_and_then_the_one_before(desk):
