@@ -43,7 +43,7 @@ def queue_personal_links(coordinator, member, occasion):
     factories.voting(factories.person(), coordinator)
     queue_invitations(factories.event(occasion), [Recipient(member.owner.email, "lt")], Announcement.MAILINGS)
     invitation = MemberInvitation(organisation=member, role="owner", invited_by=coordinator)
-    emails.email_contact_invitation(invitation, Recipient(member.contact_email, "lt"), occasion, message="Laukiu.")
+    emails.email_contact_invitation(invitation, Recipient(member.contact_email, "lt"), MARKER, message="Laukiu.")
     return OutgoingMail.objects.filter(status="queued")
 
 
