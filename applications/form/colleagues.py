@@ -39,6 +39,11 @@ class ColleagueForm(InvitationForm):
         super().__init__(*args, **kwargs)
         set_role_choices(self, ColleagueRole.choices)
 
+    def clean(self) -> None:
+        super().clean()
+        if not self.instance.organisation.takes_colleagues:
+            raise ValidationError(_("The application has ended."))
+
 
 def colleague_list(request: HttpRequest, pk: int) -> HttpResponse:
     """Show who works on the application with the applicant, pending invitations and requests, and recent edits.

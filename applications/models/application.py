@@ -472,6 +472,10 @@ class Application(Organisation):
         return self.status in OPEN_STATUSES or (self.status == Status.REJECTED and self.applicant_told_at is None)
 
     @property
+    def takes_colleagues(self) -> bool:
+        return self.is_open or self.status == Status.DRAFT
+
+    @property
     def is_overdue(self) -> bool:
         return self.answer_by is not None and self.answer_by < timezone.localdate()
 

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from applications.models.application import Application, Status
+from applications.models.application import Application
 from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.desk.permissions import DeskArea
@@ -52,7 +52,7 @@ class ForApplication(Access):
         """Return why the user cannot be given the invited or requested role in the application, or an empty string."""
         if self.organisation.applicant_id == person.pk:
             return _("%(person)s is the applicant.") % {"person": person}
-        if not (self.organisation.is_open or self.organisation.status == Status.DRAFT):
+        if not self.organisation.takes_colleagues:
             return _("The application has ended.")
         if Colleague.objects.of(person).filter(organisation=self.organisation, role=self.role).exists():
             return _("%(person)s already has this role.") % {"person": person}
