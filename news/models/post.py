@@ -20,8 +20,8 @@ from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, LongTextField, unaccented_lower_words
-from cluster_portal.base.text.links import remove_links
 from cluster_portal.base.uploads.files import RowFileField
+from members.directory.dead_links import remove_links_to_inactive_members
 from members.models import Member, User
 from members.people.represented import members_represented_by
 from news import text
@@ -200,9 +200,7 @@ class Post(EventDetails, CallDetails, PageDetails):
         # Nobody uploads and describes the photographs a second time for a translation.
         if self.kind.is_news and self.first_picture and "<img " not in html:
             html += text.pictures_as_paragraphs(self.body_lt)
-        if self.member and self.member.status != Member.Status.ACTIVE:
-            html = remove_links(html, *(address.get_absolute_url() for address in self.member.addresses.all()))
-        return mark_safe(text.make_html_responsive(html))
+        return mark_safe(text.make_html_responsive(remove_links_to_inactive_members(html)))
 
     @property
     def first_picture(self) -> text.ShownPicture | None:

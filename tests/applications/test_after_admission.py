@@ -3,7 +3,10 @@
 from datetime import date
 
 import pytest
+from django.urls import reverse
 
+from applications.workflow import joining
+from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from news.models import Post
 from tests.support import factories
@@ -58,6 +61,18 @@ def test_the_desk_links_to_the_public_page_while_there_is_one(desk, application,
     assert (application.member.get_absolute_url() in page) is (status == "active")
 
 
+def test_an_application_that_has_ended_invites_nobody(client, applicant):
+    application = factories.submitted(applicant)
+    client.force_login(applicant)
+    url = reverse("applications:colleagues", args=[application.pk])
+    assert client.post(url, {"email": "ona@example.org", "role": "viewer"}).status_code == 302
+    assert client.get(url).text.count("Siųsti") == 2
+    joining.withdraw(application, applicant)
+    assert "Siųsti" not in client.get(url).text
+    assert client.post(url, {"email": "petras@example.org", "role": "viewer"}).status_code == 422
+    assert not OutgoingMail.objects.filter(to="petras@example.org").exists()
+
+
 @pytest.mark.parametrize("status", ["active", "suspended", "former"])
 def test_the_announcement_links_to_the_public_page_while_there_is_one(client, application, status):
     first_slug = application.member.slug
@@ -67,3 +82,16 @@ def test_the_announcement_links_to_the_public_page_while_there_is_one(client, ap
         page = client.get(f"{news}{post.slug}/").text
         assert application.legal_name in page
         assert (f'href="{members}{first_slug}/"' in page) is (status == "active")
+
+
+@pytest.mark.parametrize("directory", ["/nariai/", "/en/members/", "{site}/nariai/"])
+def test_any_other_post_links_only_to_members_that_have_a_page(client, settings, directory):
+    directory = directory.format(site=settings.SITE_URL)
+    factories.member("Alfa", status="former")
+    factories.member("Alfa 2")
+    post = factories.call(body_lt=f"[Buvusi]({directory}alfa/) ir [Esama]({directory}alfa-2/)")
+    for url in (post.get_absolute_url(), f"/en/news/{post.slug}/"):
+        page = client.get(url).text
+        assert "Buvusi</span>" in page
+        assert f'href="{directory}alfa/"' not in page
+        assert f'href="{directory}alfa-2/"' in page
