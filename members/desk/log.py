@@ -40,7 +40,6 @@ from members.vocabulary.loading import BY_LOADING
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-
 Describer = Callable[[Any, Any], Words]
 
 
@@ -88,7 +87,7 @@ def describe_photo_change(row: MemberPhotoEvent, before: None) -> Words:
 def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent | None) -> Words:
     """Return (audit log text, changed fields) for a representative's role that was given, changed or removed.
 
-    Only a changed role has changed fields. They are found by comparing `row` with `before`, the previous history row.
+    Only a role that moved, as in a merge, has changed fields. `before` is the previous history row.
     The text uses the person's current name, because history tables do not store people's names.
     """
     values = {"person": row.user, "role": row.get_role_display()}
@@ -96,6 +95,9 @@ def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent |
         return _("No longer represented by %(person)s (%(role)s)") % values, []
     if row.pgh_label == "insert":
         return _("Represented by %(person)s (%(role)s)") % values, []
+    if before and before.role != row.role:
+        values["old"] = before.get_role_display()
+        return _("Role changed (%(person)s): %(old)s → %(role)s") % values, []
     _sentence, changes = describe_history_row(row, before)
     return str(row.user), changes
 

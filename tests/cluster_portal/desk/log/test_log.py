@@ -212,12 +212,21 @@ def test_a_merge_of_tags_names_both(desk):
     lines = desk.get(LOG, {"of": "members.tag"}).context["lines"]
     told = [(line.name, sentence) for line in lines for sentence in line.sentences]
     assert ("lazeris", "Pašalinta") in told
-    assert ("lazeriai", "Prie šios žymos prijungtos kitos") in told
+    assert ("lazeriai", "Prie šios žymos prijungtos kitos žymos") in told
 
 
 def test_an_account_that_is_created_with_rights_is_told_with_them(desk, coordinator, applicant):
     assert "Suteikta teisė dirbti darbastalyje" in text_of(desk, f"{LOG}?of=members.user:{coordinator.pk}")
     assert "Suteikta" not in text_of(desk, f"{LOG}?of=members.user:{applicant.pk}")
+
+
+def test_each_new_role_is_told_with_its_person(desk):
+    alfa = factories.member("Alfa")
+    alfa.representatives.create(user=factories.person("ona@example.org"), role="owner")
+    alfa.representatives.create(user=factories.person("jonas@example.org"), role="owner")
+    alfa.representatives.update(role="editor")
+    for email in ("ona@example.org", "jonas@example.org"):
+        assert f"Pakeistas vaidmuo ({email}): pagrindinis atstovas → redaktorius" in text_of(desk)
 
 
 def test_a_new_retention_period_is_told_against_the_default_and_then_the_one_before(desk):
