@@ -274,11 +274,13 @@ def _model_field_for_column(part: DownloadTable, path: str) -> models.Field:
 def translated_column_label(part: DownloadTable, path: str) -> str:
     """Return the translated label of a column.
 
-    A column of a related table is labelled after the relation: `founder__name` becomes "Founder", not "Name".
+    The only column of a related table is labelled after the relation: `founder__name` becomes "Founder", not "Name".
     """
     if path in COLUMN_LABELS:
         return str(capfirst(COLUMN_LABELS[path]))
-    relation, _separator, name = path.rpartition("__")
-    field = _model_field_for_column(part, relation or name)
+    relation = path.rpartition("__")[0]
+    relations = [column.rpartition("__")[0] for column in part.fields.split()]
+    is_only_column = relation and relations.count(relation) == 1
+    field = _model_field_for_column(part, relation if is_only_column else path)
     # A field without a verbose name has its attribute name instead, which is not translated yet.
     return str(capfirst(_(str(field.verbose_name))))

@@ -15,6 +15,9 @@ from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Word
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Member, MemberInvitation, YearlyConfirmation
 from members.people import emails
+from members.privacy.download import translated_column_label
+from members.privacy.member_tables import OF_MEMBER
+from members.privacy.tables import TABLES
 from news.mail.emails import queue_invitations
 from tests.support import factories, pdf
 from tests.support.applications import questions
@@ -130,6 +133,12 @@ def test_the_pdf_has_the_labels_of_edited_fields_and_the_json_their_names(applic
     data, document = downloaded(browser_of(applicant))
     assert data["person"]["application_edits"][0]["fields"] == ["attachments", "company_code"]
     assert "priedai, įmonės kodas" in pdf.text(document)
+
+
+def test_no_two_columns_of_a_table_share_a_label_in_the_pdf():
+    for table in (*TABLES, *OF_MEMBER):
+        labels = [translated_column_label(table, path) for path in table.fields.split()]
+        assert len(set(labels)) == len(labels), labels
 
 
 def test_the_link_of_the_yearly_confirmation_is_secret_also_in_an_earlier_releases_email(desk):
