@@ -134,7 +134,7 @@ def describe_decided_change(change: RecordChange, before: None) -> Words:
 
 def _describe_import_or_download(transfer: Transfer, before: None) -> Words:
     """Return (audit log sentence, []) for an import or download, giving its kind, number of rows and details."""
-    summary = f"{capfirst(transfer.get_what_display())}, {transfer.rows}"
+    summary = _("%(what)s (rows: %(count)d)") % {"what": capfirst(transfer.get_what_display()), "count": transfer.rows}
     return _join_non_empty(": ", summary, transfer.details), []
 
 

@@ -181,6 +181,11 @@ class Importer:
         changed = [effect for effect in self.effects if "contact_email" in effect.changes]
         return {effect.member.pk: effect.changes["contact_email"][0] for effect in changed}
 
+    @property
+    def members_with_changed_contact(self) -> list[Member]:
+        columns = {"contact_name", "contact_email", "contact_phone"}
+        return [effect.member for effect in self.effects if not effect.is_new and columns & effect.changes.keys()]
+
     def names_with_replaced_contacts(self, *, is_repeated: bool) -> list[str]:
         """Return the names of the members to which the file may bring back a person who has left.
 

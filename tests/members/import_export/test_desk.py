@@ -77,6 +77,17 @@ def test_a_file_from_excel_is_shown_before_it_is_written_and_the_second_time_cha
     assert Transfer.objects.count() == 1
 
 
+def test_the_log_counts_an_imports_rows_and_names_the_members_whose_contact_it_changed(desk):
+    alfa = factories.member("Alfa", contact_name="Ona")
+    factories.member("Beta", contact_name="Jonas")
+    press(desk, choose(desk, b"name;contact_name\nAlfa;Rasa\nBeta;Jonas\nGama;Petras\n"))
+    log = desk.get("/admin/log/")
+    sentence = "Importuojant pakeisti kontaktinio asmens duomenys"
+    assert [line.name for line in log.context["lines"] if sentence in line.sentences] == ["Alfa"]
+    assert sentence in desk.get(f"/admin/members/member/{alfa.pk}/").text
+    assert "Narių importas (eilučių: 3)" in log.text
+
+
 def test_a_member_gets_no_name_that_another_has_but_two_may_change_theirs_over(desk):
     factories.member("Alfa", company_code="301844044")
     factories.member("Beta", company_code="121215434")
