@@ -1,4 +1,4 @@
-"""Takes the links to members' pages that are gone out of a text."""
+"""Removes a text's links to the pages of suspended and former members, which answer 410."""
 
 from django.conf import settings
 from django.urls import reverse, translate_url
@@ -8,7 +8,7 @@ from members.models import Member, MemberAddress
 
 
 def remove_links_to_inactive_members(html: str) -> str:
-    """Keep only the words of such links. This costs a query only if the HTML links into the directory."""
+    """Keep only the words of each link. This costs a query only if the HTML links into the directory."""
     paths = [translate_url(reverse("members:list"), language) for language, _name in settings.LANGUAGES]
     directories = paths + [settings.SITE_URL + path for path in paths]
     if not any(f'href="{directory}' in html for directory in directories):
