@@ -61,6 +61,15 @@ def test_the_desk_links_to_the_public_page_while_there_is_one(desk, application,
     assert (application.member.get_absolute_url() in page) is (status == "active")
 
 
+def test_a_former_members_person_without_an_application_is_not_greeted_as_a_newcomer(client, applicant):
+    client.force_login(applicant)
+    assert "You have no applications yet" in client.get("/en/applications/").text
+    factories.member(status="former").representatives.create(user=applicant, role="owner")
+    page = client.get("/en/applications/").text
+    assert "membership has ended" in page
+    assert "You have no applications yet" not in page
+
+
 def test_an_application_that_has_ended_invites_nobody(client, applicant):
     application = factories.submitted(applicant)
     client.force_login(applicant)

@@ -129,6 +129,7 @@ def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_onc
     page = preview(desk, CLASSES)
     assert cells_to_check(page) == []
     assert "Mokesčio grupė: Mokslo įstaiga" in markup(page)
+    assert "vietoj jos importuokite darbuotojų skaičių" in markup(page)
     for shown in (page, press(desk, page)):
         assert markup(shown).count("reikšmės: Įmonė; Garbės.") == 1
     assert list(Billing.objects.values_list("member__name", "fee_class")) == [("Alfa", exempt.pk)]
