@@ -9,7 +9,7 @@ from cluster_portal.desk.models import Note
 from cluster_portal.identity.models import Identity
 from members.models import Member
 from tests.support import factories
-from tests.support.members.import_export import PAGE, cells_to_check, choose, download, load, press
+from tests.support.members.import_export import PAGE, cells_to_check, choose, download, load, press, preview
 
 pytestmark = pytest.mark.django_db
 CODE = "301844044"
@@ -46,6 +46,22 @@ def test_the_proposals_import_the_whole_list_and_never_undo_a_correction(desk):
     again = choose(desk, LIST)
     assert again.context["upload"].outcome["changes"] == []
     assert [cell for cell in cells_to_check(again, "name", "value") if cell[0] == "Alfa" or cell[1]] == []
+
+
+@pytest.mark.parametrize(
+    ("name", "kind"),
+    [
+        ("VšĮ Ąžuolo ligoninė", "other"),
+        ("BĮ Turizmo centras", "other"),
+        ("Viešoji įstaiga „Sparnai“", "other"),
+        ("Pamario verslo asociacija", "other"),
+        ("VšĮ Pamario kolegija", "institution"),
+        ("UAB „Vairavimo mokykla“", "company"),
+    ],
+)
+def test_the_kind_is_proposed_from_the_name(desk, name, kind):
+    press(desk, choose(desk, f"name\n{name}\n"))
+    assert Member.objects.get().kind == kind
 
 
 def test_a_year_that_a_spreadsheet_took_for_a_day_of_1905_is_proposed_as_that_year(desk):
@@ -128,9 +144,7 @@ def test_an_erasure_stands_out(desk):
 
 
 def test_activities_are_proposed_as_offers_and_the_result_leads_to_their_translation(desk):
-    page = choose(desk, "Pavadinimas;Veikla\nAlfa;Kurėnų dervavimas\n")
-    columns = {field.name: field.value() for field in page.context["form"]}
-    result = press(desk, desk.post(PAGE, {"match": "", **columns}, follow=True))
+    result = press(desk, preview(desk, "Pavadinimas;Veikla\nAlfa;Kurėnų dervavimas\n"))
     assert (len(Member.objects.get().offers), "/member/translate/" in result.text) == (1, True)
 
 
