@@ -1,5 +1,7 @@
 """The desk's own models: the staff's notes and tasks, snoozed items and saved list filters."""
 
+import textwrap
+from collections.abc import Iterable
 from datetime import datetime
 from typing import Self
 
@@ -13,7 +15,10 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now, short_date
-from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.text.cleaning import LineField, LongTextField, email_mention_pattern
+from cluster_portal.base.text.shortening import join_within
+
+NOTE_LENGTH = 5000
 
 
 class AboutQuerySet(models.QuerySet):
@@ -21,6 +26,11 @@ class AboutQuerySet(models.QuerySet):
 
     def about(self, record: models.Model) -> Self:
         return self.filter(content_type=ContentType.objects.get_for_model(record), object_id=record.pk)
+
+
+class NoteQuerySet(AboutQuerySet):
+    def mentioning(self, *addresses: str) -> Self:
+        return self.filter(text__iregex="|".join(map(email_mention_pattern, addresses)))
 
 
 def describe_readers(record: models.Model | None) -> str:
@@ -44,11 +54,11 @@ class Note(models.Model):
     record = GenericForeignKey()
     kind = models.CharField(_("kind"), max_length=10, choices=Kind, default=Kind.OTHER)
     day = models.DateField(_("day"), default=timezone.localdate, validators=[day_until_now])
-    text = LongTextField(_("text"), max_length=5000)
+    text = LongTextField(_("text"), max_length=NOTE_LENGTH)
     author = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("author"))
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
 
-    objects = AboutQuerySet.as_manager()
+    objects = NoteQuerySet.as_manager()
 
     class Meta:
         verbose_name = _("note")
@@ -64,6 +74,15 @@ class Note(models.Model):
     def at(self) -> datetime:
         """Return the note's creation time, by which it is sorted among the entries of a record's timeline."""
         return self.created_at
+
+
+def split_to_fit_notes(line: str) -> list[str]:
+    return textwrap.wrap(line, NOTE_LENGTH, break_on_hyphens=False)
+
+
+def build_notes(record: models.Model, lines: Iterable[str], author_id: int | None = None) -> list[Note]:
+    """Return an unsaved note with these lines, or several if one cannot hold them. Each line must fit into a note."""
+    return [Note(record=record, text=text, author_id=author_id) for text in join_within(lines, "\n", NOTE_LENGTH)]
 
 
 class TaskQuerySet(AboutQuerySet):

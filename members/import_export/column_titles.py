@@ -10,7 +10,7 @@ from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.billing_columns import BILLING_EMAIL, FEE_CLASS, field_of_column
 from members.import_export.downloads import PORTAL_COLUMNS
-from members.import_export.rows import TEXT_LENGTH_MAX
+from members.import_export.rows import PRIVATE_NOTE, TEXT_LENGTH_MAX
 
 COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS, BILLING_EMAIL, "language")
 # A remark in brackets or after a comma is normally ignored, but not if the title contains one of these words. They
@@ -52,6 +52,7 @@ STANDARD_WORDS = {
     "no": "nr",
     "m": "",
 }
+ROW_NUMBER_TITLES = ("nr", "eil nr", "eiles nr")
 # Common titles for each member field, separated by commas and normalised like the result of `normalise_title`. The
 # portal's own field names and labels are recognised as well. The last entry lists columns that are ignored.
 TITLES = {
@@ -117,7 +118,7 @@ TITLES = {
         " invoicing el mail, el mail for invoices, accounting el mail, el pastas buhalterijos, el pastas buhalterijai"
     ),
     "language": "kalba, bendravimo kalba, laisku kalba, susirasinejimo kalba, preferred language, el mail language",
-    "": "nr, eil nr, eiles nr",
+    "": ", ".join(ROW_NUMBER_TITLES),
 }
 SERVICES = r"(paslaug(a|os)|produktai|produkcija|gaminiai|prekes|services|products)"
 SERVICES_TITLE = (
@@ -125,12 +126,14 @@ SERVICES_TITLE = (
     rf"(( ir| bei| and)?( teikiamos)? {SERVICES})*"
     r"|(paslaugu|produktu) (aprasymas|sarasas)"
 )
+REMARKS = r"(pastab(a|os)|komentar(as|ai)|papildoma (informacija|info)|remarks?|notes?|comments?)"
 # Columns with these titles are read only at the desk, where a person confirms them. The first free field applies.
 PROPOSED_TITLES = (
     (SERVICES_TITLE, "offers"),
     (SERVICES_TITLE, "description_lt"),
     (r"(imones |pagrindine )?veikla|activity|activities", "offers"),
     (r"(nario |narystes )?mokesc(io|iu) (grupe|klase|kategorija)|fee (class|group|category)|class of fee", FEE_CLASS),
+    (rf"((vidin|kit|papildom|koordinator)\w+ |internal |other )?{REMARKS}( (ir |and )?{REMARKS})*", PRIVATE_NOTE),
 )
 
 
@@ -224,7 +227,8 @@ def propose_fields(titles: list[str], columns: list[str | None], never: list[str
     proposed = [column or "" for column in columns]
     for pattern, field in PROPOSED_TITLES:
         for index, title in enumerate(titles):
-            is_free = columns[index] is None and not proposed[index] and field not in (*proposed, *never)
+            is_taken = field in (*proposed, *never) and field != PRIVATE_NOTE
+            is_free = columns[index] is None and not proposed[index] and not is_taken
             if is_free and re.fullmatch(pattern, normalise_title(title[:TEXT_LENGTH_MAX])):
                 proposed[index] = field
     return proposed

@@ -33,6 +33,7 @@ from members.import_export.desk_reading import (
 )
 from members.import_export.downloads import is_members_download
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
+from members.import_export.note_columns import load_noted_lines
 from members.import_export.rows import (
     CATEGORY,
     CellParser,
@@ -56,6 +57,8 @@ class RowEffect:
     member: Member
     is_new: bool
     changes: dict[str, tuple[Any, Any]]
+    # These are the row's lines that no note of the member has yet.
+    note_lines: list[str]
 
     @property
     def new_areas(self) -> list[Area]:
@@ -81,6 +84,7 @@ class Importer:
         corrections: Mapping[Line, dict[str, str]] | None = None,
         at_desk: bool = False,
         has_sentences: bool | None = None,
+        note_lines: Mapping[Line, list[str]] | None = None,
     ) -> None:
         """Validate the rows of a member list and work out what they change, without saving anything.
 
@@ -89,7 +93,8 @@ class Importer:
         `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
         `corrections` has texts by line and member field, which are read instead of the file's. With `at_desk`,
         `desk_reading.py` applies, and a file without municipalities gives a member that has none, or has moved, the one
-        that its address names. `has_sentences` overrides the desk's guess about the column of offers.
+        that its address names. `has_sentences` overrides the desk's guess about the column of offers. `note_lines`
+        has what each row adds to its member's notes, which the caller saves from the `effects`.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
@@ -97,6 +102,8 @@ class Importer:
         self.columns = columns
         self.billing_emails = load_billing_emails() if BILLING_EMAIL in columns else {}
         self.chosen_classes = load_chosen_classes() if FEE_CLASS in columns else {}
+        self.note_lines = note_lines or {}
+        self.noted_lines = load_noted_lines() if note_lines else set()
         self.leave_out_unreadable = leave_out_unreadable
         self.propose_places = at_desk and "municipality" not in columns
         # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
@@ -168,12 +175,12 @@ class Importer:
         return [member for member in active if self.lines[id(member)] in self.suspended_lines]
 
     @property
-    def missing_founders(self) -> list[Member]:
-        """Return the founders without a company code that no row matches, if a new member may be one of them."""
+    def missing_set_up_members(self) -> list[Member]:
+        """Return the set-up's members without a company code that no row matches, if a new member may be one."""
         if not self.added_members:
             return []
-        founders = [member for member in self.members if member.is_active_founder and not member.company_code]
-        return [founder for founder in founders if founder.pk not in self.listed_pks]
+        from_set_up = [member for member in self.members if member.is_active_founder or member.is_coordinator]
+        return [member for member in from_set_up if not member.company_code and member.pk not in self.listed_pks]
 
     @property
     def old_contact_emails(self) -> dict[int, str]:
@@ -273,8 +280,10 @@ class Importer:
         old_class = self.chosen_classes.get(member.pk)
         if fee_class and fee_class != old_class:
             changes[FEE_CLASS] = (old_class, fee_class)
-        if changes or is_new:
-            self.effects.append(RowEffect(line=row.line, member=member, is_new=is_new, changes=changes))
+        listed_lines = dict.fromkeys(self.note_lines.get(row.line, []))
+        note_lines = [text for text in listed_lines if (member.pk, text) not in self.noted_lines]
+        if changes or note_lines or is_new:
+            self.effects.append(RowEffect(row.line, member, is_new=is_new, changes=changes, note_lines=note_lines))
         else:
             self.unchanged += 1
         self.lines[id(member)] = row.line

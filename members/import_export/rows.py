@@ -33,6 +33,8 @@ from members.organisation.forms import TagsField
 
 # This column is no field of a member. Its values are added to the offers.
 CATEGORY = "category"
+# Several columns can take this choice. Their cells become the lines of a note on the member.
+PRIVATE_NOTE = "private_note"
 # No name, address or number is longer than this. It also limits the text that the patterns have to search.
 TEXT_LENGTH_MAX = 300
 LEGAL_FORM = re.compile(r"\b(?i:UAB|AB|MB|VšĮ|VĮ|IĮ|Ltd|GmbH|SIA|OÜ)\b")
@@ -140,7 +142,8 @@ def split_member_rows(
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
     cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
     # If the organisations are numbered "1.1" and "1.2", a plain number belongs to a heading.
-    is_numbered = any(RUNNING_NUMBER.fullmatch(row[0]) for _line, row in compress(rows, certain))
+    typical = certain if any(certain) else [_count_filled_cells(cells) >= cells_needed for cells in rows_by_field]
+    is_numbered = any(RUNNING_NUMBER.fullmatch(row[0]) for _line, row in compress(rows, typical))
     status_indexes = _status_indexes(titles)
 
     members: list[tuple[Line, Texts]] = []

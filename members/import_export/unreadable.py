@@ -49,7 +49,7 @@ def hold_back_partial_contact(
 def note_left_out_values(values: Iterable[UnreadableValue], author: User) -> None:
     """Name each saved member's left-out columns in a note on its page, unless it has the same note already.
 
-    The note does not quote the cells. Any of them may hold personal data, which no erasure would find there.
+    The note does not quote the cells. Any of them may hold personal data, which no erasure would remove from there.
     """
     lines: dict[int, list[str]] = defaultdict(list)
     for value in values:

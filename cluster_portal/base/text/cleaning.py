@@ -134,6 +134,11 @@ def canonical_email_address(address: str) -> str:
     return f"{name.partition('+')[0].replace('.', '')}@{domain}"
 
 
+def email_mention_pattern(address: str) -> str:
+    """Return a regular expression, for Python or PostgreSQL, that finds this address but not a longer one."""
+    return rf"(?<!\w)(?<!\w[.+-]){re.escape(address)}(?![.-]?\w)"
+
+
 def clean_website(url: str) -> str:
     """Return the URL without invisible characters or surrounding spaces, and with its domain in lower-case Unicode."""
     url = clean_line(url)

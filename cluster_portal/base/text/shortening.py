@@ -1,6 +1,7 @@
 """Shortens texts without changing what they say: "12 500 Eur" never becomes "12…". Every text is cut here."""
 
 import re
+from collections.abc import Iterable
 
 # A number stays with the sign before it, with its further digits, and with the word after it, which may be "million".
 _NUMBER = r"(?:[-–−+±<>≤≥~≈]\s+)?(?:(?=\S*\d)\S+(?<![.,;:!?])\s+(?:[-–−+±×x*/·]\s+)?){1,20}"
@@ -28,6 +29,17 @@ def shorten(text: str, length: int) -> str:
         # Leaving out this word would leave too little, so it is cut, but not within a number.
         kept = re.sub(r"\d[\d\W]*$", "", text[: length - 1])
     return f"{kept.rstrip()}…"
+
+
+def join_within(parts: Iterable[str], separator: str, length: int) -> list[str]:
+    """Join the parts into as few texts of at most `length` characters as their order allows. No part is cut."""
+    texts: list[str] = []
+    for part in parts:
+        if texts and len(texts[-1] + separator + part) <= length:
+            texts[-1] += separator + part
+        else:
+            texts.append(part)
+    return texts
 
 
 def first_words(text: str, count: int) -> str:

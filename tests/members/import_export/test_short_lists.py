@@ -44,6 +44,11 @@ def test_a_numbered_name_is_a_member_and_a_heading_is_none(desk):
     )
 
 
+def test_numbered_brands_need_no_legal_form_and_no_other_cell(desk):
+    rows = ["Nr.;Pavadinimas;Svetainė", "1;Alfa;alfa.lt", "2;Beta;", "3;Gama;gama.lt", "4;Delta;delta.lt"]
+    assert import_list(desk, *rows) == (["Alfa", "Beta", "Gama", "Delta"], [])
+
+
 def test_the_numbered_groups_of_a_list_are_no_members(desk):
     rows = ["Nr.;Pavadinimas;Svetainė", "1.;Gamyba;", "1.1.;UAB Alfa;alfa.lt", "2.;Baldai;", "2.1.;UAB Beta;beta.lt"]
     assert import_list(desk, *rows) == (["Alfa", "Beta"], ["Gamyba", "Baldai"])

@@ -7,6 +7,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError, call_command
 from django.urls import reverse
 
+from tests.support.forms import filled_in
+
 PAGE = "/admin/members/transfer/import/"
 
 
@@ -21,9 +23,7 @@ def preview(desk, content):
     page = choose(desk, content)
     if not page.context["is_matching"]:
         return page
-    fields = page.context["form"].fields
-    proposed = {name: field.initial for name, field in fields.items() if field.valid_value(field.initial)}
-    return desk.post(PAGE, {"match": "", **proposed}, follow=True)
+    return desk.post(PAGE, filled_in(page) | {"match": ""}, follow=True)
 
 
 def press(desk, page, button: str = "import", typed: dict[str, str] | None = None) -> Any:

@@ -1,0 +1,52 @@
+"""The columns of a member list that are no fields, and that the desk keeps as private notes on the members."""
+
+import re
+from collections import defaultdict
+
+from cluster_portal.base.text.cleaning import clean_line, fold_case_and_accents, lines
+from cluster_portal.desk.models import Note, split_to_fit_notes
+from members.import_export.column_titles import ROW_NUMBER_TITLES, normalise_title
+from members.import_export.rows import PRIVATE_NOTE, TEXT_LENGTH_MAX, Line
+from members.models import Upload
+
+# Staff without the area “Fees” read notes too. A column whose title is only a year usually has that year's payments.
+SENSITIVE_TITLE = re.compile(
+    r"mok(est|esc|ej|et|a\b|\.)|skol|likut|permok|imok|\binas|\bsum(a|os)\b|saskait|\bbank|iban|apyvart|pajam|peln"
+    r"|atlygin|kain|eksport|\beur(ai|u|o|os)?\b|€|\b(fees?|dues|owe[sd])\b|paid|\bpay|debt|balance|amount|invoic|billing"
+    r"|turnover|revenue|profit|salar|price|export|^20\d\d( ?m\.?)?$"
+    r"|(?<!juridinio )\basm(ens|\.) ?kod|\ba\. ?k\b|personal (code|id|n)|gimim|birth"
+)
+# This is a personal code, a bank account or a sum of money, whatever the column's title is.
+SENSITIVE_CELL = re.compile(
+    r"\b[1-6]\d\d[01]\d[0-3]\d{5}\b|\bLT\d\d( ?\d{4}){4}|\d ?(€|eur(ai|ų)?\b)|€ ?\d", re.IGNORECASE
+)
+
+
+def is_sensitive_column(upload: Upload, index: int) -> bool:
+    """Return whether the column seems to be about money or to have personal codes."""
+    title = fold_case_and_accents(upload.titles[index][:TEXT_LENGTH_MAX])
+    return bool(SENSITIVE_TITLE.search(title)) or any(SENSITIVE_CELL.search(row[index]) for _line, row in upload.rows)
+
+
+def is_kept_with_the_rest(upload: Upload, index: int) -> bool:
+    """Return whether the one tick that keeps the left-out columns as notes applies to this column."""
+    is_row_number = normalise_title(upload.titles[index][:TEXT_LENGTH_MAX]) in ROW_NUMBER_TITLES
+    return not is_row_number and not is_sensitive_column(upload, index)
+
+
+def read_note_lines(upload: Upload) -> dict[Line, list[str]]:
+    """Return the lines "title: value" that each row of the file has for its member's note."""
+    note_lines: dict[Line, list[str]] = defaultdict(list)
+    for line, cells in upload.rows:
+        for title, column, cell in zip(upload.titles, upload.columns, cells, strict=True):
+            if column == PRIVATE_NOTE and cell:
+                # A note would show "[words](URL)" as a link.
+                value = clean_line("; ".join(lines(cell))).replace("](", "] (")
+                note_lines[line] += split_to_fit_notes(f"{title.rstrip(': ')}: {value}" if title else value)
+    return note_lines
+
+
+def load_noted_lines() -> set[tuple[int, str]]:
+    """Return each line of the members' notes, with the primary key of its member."""
+    notes = Note.objects.filter(content_type__model="member").values_list("object_id", "text")
+    return {(member_pk, line) for member_pk, text in notes for line in lines(text)}

@@ -1,0 +1,125 @@
+"""Tests of the columns that the desk keeps as private notes."""
+
+import pytest
+
+from cluster_portal.desk.models import NOTE_LENGTH, Note
+from members.models import Member, Payment, Upload
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.markup import visible_words
+from tests.support.members.import_export import PAGE, choose, load, press, preview
+
+pytestmark = pytest.mark.django_db
+LIST = (
+    "Nr.;Pavadinimas;Pareigos:;Būsena;Sumokėta?;Pastabos\n"
+    '1;UAB Alfa;direktorė;narė;taip;"skambinti rytais\nraktai pas Joną"\n'
+    "2;UAB Beta;;;-;\n"
+    ";Iš viso:;;;1;sutikrinta\n"
+)
+
+
+def match(desk, content, **chosen):
+    """Upload the list, and send the form of its columns with these changes."""
+    return desk.post(PAGE, filled_in(choose(desk, content)) | {"match": "", **chosen}, follow=True)
+
+
+def notes() -> list[tuple[str, str]]:
+    return [(note.record.name, note.text) for note in Note.objects.order_by("pk")]
+
+
+@pytest.mark.parametrize("title", ["Pastabos", "Komentarai", "Pastabos / Notes", "Papildoma informacija", "Remarks"])
+def test_only_remarks_are_proposed_and_may_have_several_columns(desk, title):
+    press(desk, preview(desk, f"Pavadinimas;Pareigos;{title};Kitos pastabos\nUAB Alfa;vadovė;pirma;antra\n"))
+    assert notes() == [("Alfa", f"{title}: pirma\nKitos pastabos: antra")]
+
+
+def test_the_tick_keeps_all_but_row_numbers_and_money_and_the_preview_shows_a_sample(desk, coordinator):
+    page = match(desk, LIST, keeps_rest="on")
+    words = " ".join(visible_words(page))
+    assert "Pavyzdys: Alfa Pareigos: direktorė Būsena: narė" in words
+    assert "taip pat ir nedirbantys su mokesčiais" in words
+    assert "Nr., Sumokėta?" in words
+    press(desk, page)
+    assert notes() == [("Alfa", "Pareigos: direktorė\nBūsena: narė\nPastabos: skambinti rytais; raktai pas Joną")]
+    assert Note.objects.get().author == coordinator
+    assert "direktorė" not in str(Upload.objects.get().outcome)
+
+
+@pytest.mark.parametrize(
+    ("title", "cell", "is_kept"),
+    [
+        ("Mokestis 2026, Eur", "600", False),
+        ("Skola", "100", False),
+        ("2025 m.", "+", False),
+        ("Fee paid", "yes", False),
+        ("Apyvarta", "2 mln.", False),
+        ("Vadovo a. k.", "nepateikė", False),
+        ("Asmens kodas", "1234", False),
+        ("Kita", "37503151234", False),
+        ("Kita", "LT12 1000 0111 0100 1000", False),
+        ("", "300 €", False),
+        ("Vadovo tel.", "+37061234567", True),
+        ("Mokymai 2025", "dalyvavo", True),
+        ("Europos projektai", "2 Europos projektai", True),
+        ("", "skambinti", True),
+    ],
+)
+def test_the_tick_skips_money_and_personal_codes(desk, title, cell, is_kept):
+    press(desk, match(desk, f"Pavadinimas;Miestas;{title}\nUAB Alfa;Kaunas;{cell}\n", keeps_rest="on"))
+    assert Note.objects.filter(text__endswith=cell).exists() == is_kept
+
+
+def test_money_is_named_at_the_tick_and_can_be_chosen_singly_as_mere_text(desk):
+    assert choose(desk, LIST).context["form"]["keeps_rest"].help_text.endswith(": Sumokėta?")
+    press(desk, match(desk, LIST, **{"4": "private_note", "5": ""}))
+    assert notes() == [("Alfa", "Sumokėta?: taip")]
+    assert not Payment.objects.exists()
+
+
+def test_a_later_import_adds_only_new_lines_and_edits_no_note(desk):
+    factories.member("Alfa")
+    factories.member("Beta")
+    titles = "name;Pastabos;Komentarai\n"
+    press(desk, preview(desk, f"{titles}Alfa;600;sena\n"))
+    assert not preview(desk, f"{titles}Alfa;600;sena\n").context["can_import"]
+    press(desk, preview(desk, f"{titles}Alfa;60;sena\nBeta;;sena\n"))
+    assert notes() == [
+        ("Alfa", "Pastabos: 600\nKomentarai: sena"),
+        ("Alfa", "Pastabos: 60"),
+        ("Beta", "Komentarai: sena"),
+    ]
+
+
+def test_a_row_that_is_not_imported_leaves_no_note(desk):
+    factories.member("Alfa", company_code="301844044")
+    factories.member("Beta", company_code="121215434")
+    rows = "Beta;301844044;pervadinta\nUAB Gama;;pirma\nUAB Gama;;antra\n"
+    press(desk, preview(desk, f"name;company_code;Pastabos\n{rows}"))
+    assert notes() == [("Gama", "Pastabos: pirma")]
+
+
+def test_what_one_note_cannot_hold_goes_into_further_ones_and_only_once(desk):
+    content = f"name;Pastabos;Komentarai\nUAB Alfa;{' '.join(map(str, range(2000)))};{'x' * 3000}\n"
+    press(desk, preview(desk, content))
+    texts = [text for _name, text in notes()]
+    assert max(map(len, texts)) <= NOTE_LENGTH
+    assert " ".join(texts).split() == ["Pastabos:", *map(str, range(2000)), "Komentarai:", "x" * 3000]
+    assert not preview(desk, content).context["can_import"]
+
+
+def test_markup_and_formulas_stay_text_and_a_formula_error_is_reported(desk):
+    page = preview(desk, "name;Pastabos\nUAB Alfa;=1+1 <i>a</i> **b** [c](https://example.org)\nUAB Beta;#REF!\n")
+    assert "<i>" not in page.text
+    assert page.context["outcome"].skipped_cells == [[3, "Pastabos"]]
+    press(desk, page)
+    overview = desk.get(f"/admin/members/member/{Member.objects.get(name='Alfa').pk}/", follow=True)
+    assert "Pastabos: =1+1 &lt;i&gt;a&lt;/i&gt; **b** [c] (" in overview.text
+
+
+def test_the_command_and_a_choice_to_leave_out_keep_no_note(desk, tmp_path):
+    load(tmp_path, LIST)
+    assert not desk.post(PAGE, filled_in(choose(desk, LIST)) | {"match": "", "5": ""}, follow=True).context[
+        "can_import"
+    ]
+    assert Member.objects.count() == 2
+    assert notes() == []
