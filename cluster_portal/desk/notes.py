@@ -54,7 +54,7 @@ def _record_from_reference(request: HttpRequest, about: str) -> models.Model | N
     return None
 
 
-def _visibility_filter(person: Account) -> models.Q:
+def visibility_filter(person: Account) -> models.Q:
     """Return a Q filter for the notes and tasks that this staff member may see.
 
     They are those attached to no record, and those attached to a type of record that the person has access to.
@@ -125,7 +125,7 @@ class AboutAdmin(DeskAdmin):
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
         """Return the notes or tasks that concern no record, or a record that the user may see."""
-        return super().get_queryset(request).filter(_visibility_filter(request.user))
+        return super().get_queryset(request).filter(visibility_filter(request.user))
 
     def get_form(
         self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any
@@ -279,7 +279,7 @@ class TaskAdmin(AboutAdmin):
 
 def open_tasks_assigned_to(person: Account) -> models.QuerySet:
     """Return the open tasks assigned to the person, except those about records that the person may not access."""
-    return Task.objects.open().filter(_visibility_filter(person), assignee=person.pk)
+    return Task.objects.open().filter(visibility_filter(person), assignee=person.pk)
 
 
 def orphaned_tasks(person: Account) -> models.QuerySet:
@@ -293,7 +293,7 @@ def orphaned_tasks(person: Account) -> models.QuerySet:
         assignee_has_access |= models.Q(
             content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
         )
-    return Task.objects.open().filter(_visibility_filter(person)).exclude(assignee_has_access)
+    return Task.objects.open().filter(visibility_filter(person)).exclude(assignee_has_access)
 
 
 def _describe_due_date(row: Row) -> str:

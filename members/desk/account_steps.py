@@ -7,12 +7,16 @@ from django.urls import reverse
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.models import Note
+from cluster_portal.desk.notes import visibility_filter
+from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.accounts import lost_factor
 from members.models import ErasureRequest, User
 from members.people import emails
+from members.people.email_addresses import current_and_past_addresses
 from members.privacy import erasure
+from members.privacy.table_types import records_about_user_q
 
 
 class ErasePerson(Step[User]):
@@ -22,12 +26,20 @@ class ErasePerson(Step[User]):
     """
 
     title = _("Erase personal data")
+    template = "admin/members/user/erase.html"
     is_final = True
 
     def __init__(self, *args: Any, record: User, erasure_request: ErasureRequest | None) -> None:
         """Create the form that erases the user `record`, given their open request for erasure or None."""
         self.erasure_request = erasure_request
         super().__init__(*args, record=record)
+
+    def adapt_to(self, user: Account) -> None:
+        """Find the notes that hold the person's address, apart from those on their own page, which are erased."""
+        addresses = current_and_past_addresses(self.record)
+        notes = Note.objects.mentioning(*addresses).exclude(records_about_user_q(self.record))
+        self.notes = notes.filter(visibility_filter(user))
+        self.hidden_note_count = notes.count() - len(self.notes)
 
     def state(self) -> str:
         """Return when the person asked for erasure, as ISO text, or "" if they have no open request.

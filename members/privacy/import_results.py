@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from django.db import transaction
 from django.db.models import Q, QuerySet
 
+from cluster_portal.base.text.cleaning import email_mention_pattern
 from members.models import Member, Upload, User
 from members.people.email_addresses import current_and_past_addresses
 
@@ -39,7 +40,7 @@ def _without_person(uploads: QuerySet[Upload], address: str) -> Iterator[Upload]
 
     All left-out values of the person's members go too, because their name or phone may be among them.
     """
-    mention = re.compile(rf"(?<!\w)(?<!\w[.+-]){re.escape(address)}(?![.-]?\w)", re.IGNORECASE)
+    mention = re.compile(email_mention_pattern(address), re.IGNORECASE)
     for upload in uploads.filter(state=Upload.State.IMPORTED):
         outcome = dict(upload.outcome)
         if values := outcome.get("left_out_values"):

@@ -8,6 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.base.dates import day_in_words
+from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail
 from members.models import ErasureRequest, Member, Representative, User
 from members.privacy import erasure
@@ -44,6 +45,27 @@ def test_a_person_asks_once_and_may_take_it_back(client, applicant):
     assert outcomes() == ["taken_back"]
     client.post(ASK)
     assert outcomes() == ["taken_back", ""]
+
+
+def test_only_the_desk_sees_the_notes_that_hold_the_address_and_they_stay(client, desk, coordinator, applicant):
+    def write_note(record):
+        return Note.objects.create(record=record, text=f"Vadovė: {applicant.email.upper()}", author=coordinator)
+
+    write_note(applicant)
+    on_member = write_note(factories.member("Alfa"))
+    on_application = write_note(factories.submitted(factories.person(), name="Slapta"))
+    assert set(desk.get(erasing(applicant)).context["step"].notes) == {on_member, on_application}
+
+    User.objects.filter(pk=coordinator.pk).update(desk_areas=["members"])
+    page = desk.get(erasing(applicant))
+    assert reverse("admin:desk_note_change", args=[on_member.pk]) in page.text
+    assert "Slapta" not in page.text
+    assert "dirbantys kolegos: 1" in page.text
+    log_in(client, applicant)
+    assert "Alfa" not in client.get(ASK).text
+
+    erasure.anonymise(applicant)
+    assert set(Note.objects.all()) == {on_member, on_application}
 
 
 def test_the_desk_shows_who_asks_and_until_when(client, coordinator, applicant):

@@ -4,6 +4,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from applications.models import Attachment
+from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.operations.management.commands import move_files
@@ -70,3 +71,13 @@ def test_an_address_without_an_account_is_forgotten(capsys):
     assert (OutgoingMail.objects.get().to, Subscription.objects.count()) == ("forgotten@anonymised.invalid", 0)
     with pytest.raises(CommandError, match="erase the person at the desk"):
         call_command("forget", factories.person("narys@example.org").email.upper())
+
+
+def test_the_notes_that_hold_a_forgotten_address_are_named_and_stay(capsys, coordinator):
+    texts = {"Alfa": "Vadovė: O.na+x@example.org.", "Beta": "ilo.na+x@example.org, o.na+x@example.org.uk"}
+    for name, text in texts.items():
+        Note.objects.create(record=factories.member(name), text=text, author=coordinator)
+    call_command("forget", "o.na+x@example.org")
+    _done, line = capsys.readouterr().out.splitlines()
+    assert "Alfa" in line
+    assert line.endswith(f"/admin/desk/note/{Note.objects.get(text=texts['Alfa']).pk}/change/")
