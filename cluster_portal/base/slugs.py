@@ -74,6 +74,8 @@ class PageSlugField(SlugField):
     def validate(self, value: Any, model_instance: Model | None) -> None:
         """Run the usual validation, and reject a slug that would give the record the URL of another page."""
         super().validate(value, model_instance)
+        # Django runs the validators only afterwards, but a malformed slug has no URL to compare.
+        self.run_validators(value)
         if clashes_with_other_url(self.model, value):
             raise ValidationError(
                 _("“%(slug)s” is the address of another page. Choose another."), code="taken", params={"slug": value}

@@ -42,11 +42,14 @@ def fits_one_request(records: list[Model], upload_bytes: int) -> bool:
 
 
 def check_values(record: Model) -> None:
-    # The database checks the relations. Some fields that a form requires are left empty by the portal itself.
-    fields = [field for field in record._meta.fields if not field.generated]
-    record.clean_fields(
-        exclude=[field.name for field in fields if field.is_relation or getattr(record, field.name) == ""]
-    )
+    unchecked = []
+    for field in record._meta.fields:
+        # The portal itself leaves some texts empty that a form requires, but never a slug or a choice.
+        may_be_empty = not (field.choices or field.name == "slug")
+        # The database checks the relations.
+        if not field.generated and (field.is_relation or (may_be_empty and getattr(record, field.name) == "")):
+            unchecked.append(field.name)
+    record.clean_fields(exclude=unchecked)
     if isinstance(record, Identity):
         if embedded := logo.PICTURE.fullmatch(record.mark):
             record.mark = logo.logo_svg_from_upload(b64decode(embedded["png"]))

@@ -96,6 +96,12 @@ REFUSED = {
     "missing upload": (trial_file({"members.member": {"logo": "nera"}}), "sugadintas"),
     "missing row": (trial_file({"news.document": {"post": 2}}), "sugadintas"),
     "script as a link": (trial_file({"members.member": {"website": "javascript:a()"}}), "„Alfa“"),
+    "empty slug": (trial_file({"members.member": {"slug": ""}}), "„Alfa“"),
+    "slug with a space": (trial_file({"news.post": {"slug": "a b"}}), "„Žinia“"),
+    "empty threshold": (
+        trial_file({"applications.decisionrule": {"threshold": "", "created_at": THEN}}),
+        "priėmimo tvarka",
+    ),
     "member's logo": (trial_file(uploads={"logo": b"<script>"}), "„Alfa“"),
     "cluster's logo": (trial_file({"identity.identity": {"mark": FALSE_LOGO}}), "PNG"),
     "photograph": (trial_file(uploads={PHOTO: b"<script>"}), "PNG"),
