@@ -103,7 +103,11 @@ class InviteContacts(Step[Identity]):
                 "The contact persons of %(count)d members are invited to be their main representatives.",
                 count,
             )
-        sentences = [summary % {"count": count}, describe_invitation_terms(self.sender)]
+        who_votes = _(
+            "The main representative casts the member’s written vote, except for a founder, which has a voter. If"
+            " somebody else should vote, such as the director, first give them this role on the member’s page."
+        )
+        sentences = [summary % {"count": count}, who_votes, describe_invitation_terms(self.sender)]
         if self.remaining_count:
             message = _(
                 "Invitations are sent in batches, so this page opens again for the rest (%(count)d). Copy your own"

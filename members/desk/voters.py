@@ -10,13 +10,15 @@ from django.utils.timezone import localtime
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.desk.models import Note
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
 from members.desk.person_fields import email_field, name_field
-from members.models import Member, MemberInvitation, Representative, User
+from members.models import Member, MemberInvitation, Representative, User, VoterEvent
 from members.people.entered import EnteredPerson
 from members.people.own_access import alerting_on_self_granted_access
 from members.people.represented import was_removed
+from members.people.trial_people import notes_naming
 from members.people.voters import describe_voters_wait, notify_of_voter_changes
 
 VOTER = Representative.Role.VOTER
@@ -30,13 +32,22 @@ class AppointVoters(Step):
     template = "admin/members/member/voters.html"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add each founder's fields, filled in with its contact person if that person can vote for it."""
+        """Add each founder's fields, filled in with its contact person if that person can vote for it.
+
+        They stay empty if somebody else was the voter in the trial from which the portal has moved.
+        """
         self.founders = list(Member.objects.founders().lacking("voter"))
         self.chosen: dict[Member, EnteredPerson] = {}
+        self.trial_notes: dict[Member, Note | None] = {}
         super().__init__(*args, **kwargs)
         for founder in self.founders:
             name = self.fields[f"name_{founder.pk}"] = name_field()
             email = self.fields[f"email_{founder.pk}"] = email_field()
+            # Once a founder has had a voter here, the trial's choice is out of date.
+            if not VoterEvent.objects.filter(member=founder).exists():
+                self.trial_notes[founder] = notes_naming(VOTER).about(founder).first()
+            if self.trial_notes.get(founder):
+                continue
             try:
                 contact = self._contact_as_voter(founder)
             except ValidationError as refusal:
@@ -114,8 +125,11 @@ class AppointVoters(Step):
         return reverse("admin:index")
 
     @property
-    def rows(self) -> list[tuple[Member, forms.BoundField, forms.BoundField]]:
-        return [(founder, self[f"name_{founder.pk}"], self[f"email_{founder.pk}"]) for founder in self.founders]
+    def rows(self) -> list[tuple[Member, Note | None, forms.BoundField, forms.BoundField]]:
+        return [
+            (founder, self.trial_notes.get(founder), self[f"name_{founder.pk}"], self[f"email_{founder.pk}"])
+            for founder in self.founders
+        ]
 
     def extra_context(self) -> dict[str, Any]:
         voters = Representative.objects.filter(role=VOTER, member__in=Member.objects.founders(), user__is_active=True)

@@ -7,6 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from cluster_portal.desk.start_page import open_setup_items
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, PaymentNotice
 from tests.journeys.audit import faults
@@ -16,6 +17,7 @@ from tests.support import food_cluster
 from tests.support.fees.factories import IBAN
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey]
+DIRECTOR = "vadovas@example.org"
 LOGO = (
     b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 30"><rect width="90" height="30" fill="#a01010"/></svg>'
 )
@@ -81,13 +83,20 @@ def test_from_one_command_and_a_workbook_to_the_first_admission_and_a_server(
 
     new_portal.run_python("from tests.support.moving import add_content; add_content()")
     settings.DEMO = False
-    move(hand, CarefulHand(person(superuser.email, width=360)))
+    server = CarefulHand(person(superuser.email, width=360))
+    move(hand, server)
     assert sorted(Member.objects.values_list("number", flat=True)) == [*range(1, 25), *range(101, 105)]
     assert not PaymentNotice.objects.exists()
     assert not OutgoingMail.objects.exists()
     remaining = {item.page.removeprefix("admin:") for item in open_setup_items(superuser) if not item.is_for_servers}
     not_done_in_trial = {"members_member_translate", "identity_identity_changelist?part=terms"}
     assert remaining == {"members_member_voters", "members_member_invite"} | not_done_in_trial
+    Identity.objects.update(second_factor="offered")
+    server.page.goto("/admin/members/member/voters/")
+    founder = server.page.get_by_role("group", name=food_cluster.FOUNDERS[-1])
+    expect(founder).to_contain_text(f"Vytas Vadovas, {DIRECTOR}")
+    expect(founder.locator("input[name^=email_]")).to_have_value("")
+    assert faults(server.page) == []
     # Once the trial hides what was left out, both portals must show the same.
     new_portal.sql("UPDATE members_member SET status = 'mistake' WHERE number = 25 RETURNING id")
     new_portal.sql("UPDATE news_post SET status = 'draft' WHERE member_id IS NOT NULL RETURNING id")
@@ -146,6 +155,9 @@ def take_first_steps(hand: CarefulHand) -> None:
     expect(page.locator("main")).to_contain_text("Ariogala")
 
     hand.take_next_step("balsuotoj")
+    founder = page.get_by_role("group", name=food_cluster.FOUNDERS[-1])
+    founder.locator("input[name^=name_]").fill("Vytas Vadovas")
+    founder.locator("input[name^=email_]").fill(DIRECTOR)
     hand.press("button", "Paskirti balsuotojus")
 
     hand.take_next_step("Įkelkite logotipą")

@@ -11,6 +11,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
+from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -18,7 +19,7 @@ from applications.models import Application, Ballot
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import submitted_data
 from cluster_portal.desk.models import Task
-from cluster_portal.desk.permissions import is_lead_coordinator
+from cluster_portal.desk.permissions import is_lead_coordinator, staff_with_access
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.identity.set_up import NEEDS_COMMAND, PORTAL_IS_OPEN
 from cluster_portal.pages.moving.checking import fits_one_request
@@ -31,8 +32,9 @@ from cluster_portal.pages.moving.file import (
     write_file,
 )
 from cluster_portal.pages.moving.loading import load, must_be_published_again, refuse_unless_empty
-from cluster_portal.pages.moving.tables import lasting_steps, select_records
+from cluster_portal.pages.moving.tables import build_notes_of_people, lasting_steps, select_records
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, Payment, Transfer, User, YearlyFigures
+from members.people.trial_people import roles_added_by_hand
 from members.permissions import logged_in_user_or_403
 from news.models import Post, Registration
 
@@ -50,6 +52,12 @@ class MembersField(forms.ModelMultipleChoiceField):
         return " · ".join(filter(None, dict.fromkeys([obj.name, *addresses])))
 
 
+class PeopleField(forms.ModelMultipleChoiceField):
+    def label_from_instance(self, obj: User) -> str:
+        roles = [f"{role.member}: {role.get_role_display()}" for role in roles_added_by_hand().filter(user=obj)]
+        return " · ".join(filter(None, [obj.get_full_name(), obj.email, *roles]))
+
+
 def _made_by_admission(member_field: str) -> Exists:
     # A real member gets an application too, by a readmission or a merge. It is older than that application.
     return Exists(Application.objects.filter(member=OuterRef(member_field), created_at__lte=OuterRef("created_at")))
@@ -59,6 +67,7 @@ def _proposed_ticks() -> dict[str, set[int]]:
     posts = Post.objects.filter(_made_by_admission("member") | Q(member__status=Member.Status.MISTAKE))
     return {
         "members": {member.pk for member in Member.objects.filter(_made_by_admission("pk"))},
+        "people": set(),
         "posts": {post.pk for post in posts},
     }
 
@@ -70,6 +79,16 @@ class TestsForm(Prompts, forms.Form):
         help_text=_(
             "They stay behind, with all posts about them. Check the others’ addresses: they will get real emails, and"
             " a contact person can read what is for members only."
+        ),
+        widget=forms.CheckboxSelectMultiple,
+        required=False,
+    )
+    people = PeopleField(
+        User.objects.filter(pk__in=roles_added_by_hand().values("user")),
+        label=_("Tick the people who were only tests"),
+        help_text=_(
+            "The others move as a note on their member, with their roles. On the server, a task reminds you to give"
+            " them these roles again."
         ),
         widget=forms.CheckboxSelectMultiple,
         required=False,
@@ -109,25 +128,26 @@ def move_out(site: CoordinatorSite, request: HttpRequest) -> HttpResponseBase:
         for name, keys in _proposed_ticks().items()
     }
     records = select_records(form.cleaned_data["members"], form.cleaned_data["posts"])
+    records += build_notes_of_people(records, form.cleaned_data["people"])
     file = open_temporary_file()
     write_file(records, file)
     file.seek(0)
+    name = FILE_NAME.format(timezone.localtime())
     Transfer.objects.create(
         person=logged_in_user_or_403(request),
         what=Transfer.What.MEMBERS,
-        file=FILE_NAME,
+        file=name,
         rows=sum(isinstance(record, Member) for record in records),
     )
-    return FileResponse(file, as_attachment=True, filename=FILE_NAME)
+    return FileResponse(file, as_attachment=True, filename=name)
 
 
 def _describe_move() -> dict[str, object]:
     records = select_records(Member.objects.none(), Post.objects.none())
     staying = {
-        _("Accounts"): User.objects.count(),
         _("Applications"): Application.objects.count(),
         _("Ballots"): Ballot.objects.count(),
-        _("Calculated fees"): Fee.objects.count(),
+        _("Calculated fees"): Fee.objects.exclude(kind=Fee.Reason.DEBT).count(),
         _("Payments"): Payment.objects.count(),
         _("Yearly figures"): YearlyFigures.objects.count(),
         _("Registrations"): Registration.objects.count(),
@@ -138,6 +158,8 @@ def _describe_move() -> dict[str, object]:
     has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(steps__in=endings)
     return {
         "staying": {label: count for label, count in staying.items() if count},
+        "staff": staff_with_access(),
+        "debts": Fee.objects.filter(kind=Fee.Reason.DEBT, amount__gt=0).select_related("member"),
         "fee_settings": FeeSettings.current(),
         "founders": Member.objects.founders(),
         "changed_members": Member.objects.unmerged().filter(has_changed_status).distinct(),

@@ -8,6 +8,7 @@ import re
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import PurePath
 from tempfile import TemporaryFile
 from typing import IO
 from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
@@ -26,7 +27,7 @@ from cluster_portal.operations.backup.archive import is_backup
 from cluster_portal.pages.moving.tables import MOVING, moving_fields
 
 # Safari would unpack a download whose name ends in ".zip".
-FILE_NAME = "klasteris.portal"
+FILE_NAME = "klasteris-{:%Y-%m-%d-%H%M}.portal"
 CONTENTS = "contents.json"
 # 300 members with six photographs each take less than a quarter of this.
 BYTES_MAX = 2000 * 1024**2
@@ -78,6 +79,7 @@ class TrialFile:
     def __init__(self, file: IO[bytes]) -> None:
         if is_backup(file):
             raise ValidationError(BACKUP)
+        self.name = PurePath(getattr(file, "name", "")).name
         with _refusing_damage():
             self.archive = ZipFile(file)
             self.records = _parse_records(self.read(CONTENTS).decode())

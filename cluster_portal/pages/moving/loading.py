@@ -12,13 +12,15 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table, reserve_primary_keys
-from cluster_portal.base.text.shortening import shorten
+from cluster_portal.base.text.shortening import join_within, shorten
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.identity.models import LaidOut
 from cluster_portal.pages.moving.checking import check_upload, check_values
-from cluster_portal.pages.moving.file import DAMAGED, FILE_NAME, TrialFile, open_temporary_file, uploads_of
+from cluster_portal.pages.moving.file import DAMAGED, TrialFile, open_temporary_file, uploads_of
 from cluster_portal.pages.moving.tables import MOVING
-from members.models import Member, MembershipStep, Tag, TagName, Transfer, User
+from members.models import Member, MembershipStep, Representative, Tag, TagName, Transfer, User
+from members.people.trial_people import notes_naming
+from members.staff_tasks import TEXT_LENGTH
 from members.vocabulary.loading import add_new_default_terms, marking_history_as_loaded
 from news.models import Post
 
@@ -41,7 +43,7 @@ def load(file: TrialFile, by: User) -> str:
         try:
             for record in file.records:
                 _check_record(record, file, checked_uploads)
-            _save_records(file.records, checked_uploads, by)
+            _save_records(file, checked_uploads, by)
         except (DataError, IntegrityError, TypeError, ValueError) as error:
             raise ValidationError(DAMAGED) from error
     counts = {"members": Member.objects.count(), "posts": Post.objects.count()}
@@ -90,10 +92,10 @@ def must_be_published_again(post: Post) -> bool:
 
 
 @transaction.atomic
-def _save_records(records: list[Model], checked_uploads: ZipFile, by: User) -> None:
+def _save_records(file: TrialFile, checked_uploads: ZipFile, by: User) -> None:
     lock_table(LaidOut)
     refuse_unless_empty()
-    for record in records:
+    for record in file.records:
         _adapt_to_server(record, by)
         for upload in uploads_of(record):
             name = str(upload)
@@ -103,10 +105,21 @@ def _save_records(records: list[Model], checked_uploads: ZipFile, by: User) -> N
     # The desk's log would otherwise have a line for every tag.
     with marking_history_as_loaded():
         for model in MOVING:
-            _insert_rows(model, [record for record in records if type(record) is model])
+            _insert_rows(model, [record for record in file.records if type(record) is model])
     connection.check_constraints()
     add_new_default_terms()
-    Transfer.objects.create(person=by, what=Transfer.What.IMPORT, file=FILE_NAME, rows=Member.objects.count())
+    _add_task_about_people(by)
+    Transfer.objects.create(person=by, what=Transfer.What.IMPORT, file=file.name[:200], rows=Member.objects.count())
+
+
+def _add_task_about_people(by: User) -> None:
+    """Name the members whose notes have people from the trial. Only names that do not fit get a further task."""
+    members = Member.objects.filter(pk__in=notes_naming(*Representative.Role.values).values("object_id"))
+    with translation.override(by.language):
+        start = _("Before you invite the members, add the trial’s representatives again. See the notes of:")
+    length = TEXT_LENGTH - len(start) - 1
+    for names in join_within([shorten(member.name, length) for member in members], ", ", length):
+        Task.objects.create(text=f"{start} {names}", due_on=timezone.localdate(), assignee=by)
 
 
 def _insert_rows(model: type[Model], records: list[Model]) -> None:

@@ -1,9 +1,13 @@
 """Which tables, rows and fields move. Triggers rebuild their histories and the search."""
 
+from collections import defaultdict
+
 from django.db.models import F, Model, Q, QuerySet
+from django.utils import timezone
 
 from applications.models import AdmissionTerms, DecisionRule, FormQuestion, TermsFile
-from cluster_portal.desk.models import Note
+from cluster_portal.base.database import reserve_primary_keys
+from cluster_portal.desk.models import Note, build_notes
 from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.mail.models import Wording
 from cluster_portal.operations.models import RetentionPeriod
@@ -22,6 +26,7 @@ from members.models import (
     TagName,
     User,
 )
+from members.people.trial_people import describe_role_in_trial, roles_added_by_hand
 from members.vocabulary.terms import TERMS
 from news.models import CallPartner, Document, Picture, Post
 from news.text import picture_names_in
@@ -102,6 +107,19 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
     ]
     tables = {model: model._default_manager.all() for model in MOVING} | {rows.model: rows for rows in in_part}
     return [record for rows in tables.values() for record in rows]
+
+
+def build_notes_of_people(records: list[Model], test_people: QuerySet[User]) -> list[Note]:
+    """Return unsaved notes that name the people of the members among `records`, with all that the file needs."""
+    lines: dict[Member, list[str]] = defaultdict(list)
+    for role in roles_added_by_hand().exclude(user__in=test_people):
+        if role.member in records:
+            lines[role.member].append(describe_role_in_trial(role))
+    notes = [note for member in lines for note in build_notes(member, lines[member])]
+    for note, key in zip(notes, reserve_primary_keys(Note, len(notes)), strict=True):
+        note.pk = key
+        note.created_at = timezone.now()
+    return notes
 
 
 def lasting_steps() -> QuerySet[MembershipStep]:

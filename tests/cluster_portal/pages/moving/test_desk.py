@@ -1,5 +1,6 @@
 """Tests of a trial's page, and of what arrives on the server."""
 
+import re
 from contextlib import contextmanager
 from datetime import timedelta
 
@@ -21,12 +22,13 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.pages.moving import checking
 from cluster_portal.pages.moving.file import uploads_of
 from cluster_portal.pages.moving.tables import MOVING, moving_fields
-from members.models import FeeSettings, Member, MembershipStep, Tag, Transfer, User
+from members.models import FeeSettings, Member, MembershipStep, Representative, Tag, Transfer, User
 from members.vocabulary.loading import add_new_default_terms
 from news.models import Picture, Post
 from news.tasks import posts_to_mail
 from tests.support import factories
 from tests.support.fees import factories as fees
+from tests.support.forms import filled_in
 from tests.support.markup import visible_words
 from tests.support.moving import add_content
 from tests.support.savepoints import taken_back
@@ -35,6 +37,7 @@ from tests.support.uploads import encoded, jpeg
 
 pytestmark = pytest.mark.usefixtures("trial", "tiny_default_vocabulary")
 PAGE = "/admin/move/"
+VOTERS_PAGE = "/admin/members/member/voters/"
 
 
 @pytest.fixture
@@ -47,6 +50,7 @@ def moving(client, superuser, settings, tmp_path):
         ticks = {}
         with taken_back():
             factories.founders()
+            Representative.objects.all().delete()
             yield ticks
             content = client.post(PAGE, ticks).getvalue()
         connection.check_constraints()
@@ -166,19 +170,75 @@ def test_the_page_ticks_what_an_admission_made_and_shows_what_was_played(desk, c
     fees.fee_settings()
     fees.payment(fees.fee(factories.member("Sustojęs", status="suspended", contact_email="mano@example.org")))
     page = desk.get(PAGE)
-    assert [field.value() for field in page.context["form"]] == [[test.pk], [test.posts.get().pk]]
+    assert [field.value() for field in page.context["form"]] == [[test.pk], [], [test.posts.get().pk]]
     words = words_of(page)
     assert "Prašymai: 1 Balsavimai: 1 Priskaičiuoti mokesčiai: 1 Mokėjimai: 1 Laiškai" in words
     for part in ("LT12 1000 0111 0100 1000", "Sustojęs (sustabdyta", "Sustojęs mano@example.org"):
         assert part in words
 
 
+def test_the_page_names_the_added_people_and_the_earlier_debts(desk, coordinator):
+    member = factories.member("Alfa", is_founder=True, contact_email="Ona@example.org")
+    member.representatives.create(user=factories.person("ona@example.org"), role="owner")
+    director = factories.person("jonas@example.org", first_name="Jonas", last_name="Jonaitis")
+    for role in ("editor", "voter"):
+        member.representatives.create(user=director, role=role)
+    fees.fee(member, kind="debt", year=2020, amount=250)
+    page = desk.get(PAGE)
+    assert [label for _key, label in page.context["form"].fields["people"].choices] == [
+        "Jonas Jonaitis · jonas@example.org · Alfa: redaktorius · Alfa: balsuotojas"
+    ]
+    assert f"dirba: {coordinator} Ankstesnės skolos" in words_of(page)
+    assert "Alfa 2020 m. skola: 250" in words_of(page)
+
+
+@pytest.mark.parametrize("language", ["lt", "en"])
+def test_added_people_move_as_a_note_and_the_form_of_voters_shows_it(moving, client, superuser, language):
+    with moving() as ticks:
+        User.objects.filter(pk=superuser.pk).update(language=language)
+        alfa, beta, gama = (
+            factories.member(name, is_founder=True, contact_email=f"{name}@example.org") for name in ("a", "b", "c")
+        )
+        director = factories.person("jonas@example.org", first_name="Jonas", last_name="", job_title="vadovas")
+        alfa.representatives.create(user=director, role="voter")
+        beta.representatives.create(user=director, role="owner")
+        tester = gama.representatives.create(user=factories.person(), role="voter").user
+        test = factories.member("Bandymas")
+        test.representatives.create(user=director, role="editor")
+        ticks |= {"members": test.pk, "people": tester.pk}
+    assert {note.record for note in Note.objects.all()} == {alfa, beta}
+    assert Task.objects.get().text.endswith(": a, b")
+    assert User.objects.get() == superuser
+    assert not Representative.objects.exists()
+    Identity.objects.update(second_factor="offered")
+    page = client.get(VOTERS_PAGE)
+    assert page.text.count(": Jonas, vadovas, jonas@example.org") == 1
+    proposed = [filled_in(page)[f"email_{member.pk}"] for member in (alfa, beta, gama)]
+    assert proposed == ["", "b@example.org", "c@example.org"]
+
+    alfa.representatives.create(user=factories.person(), role="voter").delete()
+    assert filled_in(client.get(VOTERS_PAGE))[f"email_{alfa.pk}"] == "a@example.org"
+
+
+def test_the_tasks_name_every_member_with_such_a_note(moving):
+    names = [f"Ilgo pavadinimo įmonė {number}" for number in range(10, 25)]
+    with moving():
+        for name in names:
+            factories.member(name).representatives.create(user=factories.person(), role="owner")
+    texts = " ".join(task.text for task in Task.objects.all())
+    assert [name for name in names if name not in texts] == []
+
+
 def test_the_page_remembers_the_ticks_and_proposes_no_member_that_was_there_before(desk, coordinator, founders):
     former = factories.member(status="former", company_code=factories.company_code(900_000))
     admit(factories.approved(factories.person(), coordinator, founders), coordinator)
-    desk.post(PAGE, {"members": founders[0].pk}).getvalue()
+    desk.post(PAGE, {"members": founders[0].pk, "people": founders[1].voter.pk}).getvalue()
     admit(factories.approved(factories.person(), coordinator, founders, company_code=former.company_code), coordinator)
-    assert [field.value() for field in desk.get(PAGE).context["form"]] == [[founders[0].pk], [former.posts.get().pk]]
+    assert desk.get(PAGE).context["form"].initial == {
+        "members": [founders[0].pk],
+        "people": [founders[1].voter.pk],
+        "posts": [former.posts.get().pk],
+    }
 
 
 def test_the_page_names_the_command_and_the_backup_only_if_they_apply(desk, founders, settings, monkeypatch):
@@ -193,7 +253,9 @@ def test_the_page_names_the_command_and_the_backup_only_if_they_apply(desk, foun
 
 def test_the_coordinating_member_must_move_and_only_a_download_is_logged(desk, coordinator, founders):
     assert "Būtina perkelti" in desk.post(PAGE, {"members": founders[2].pk}).text
-    assert desk.post(PAGE, {"members": founders[0].pk}).getvalue().startswith(b"PK")
+    file = desk.post(PAGE, {"members": founders[0].pk})
+    assert file.getvalue().startswith(b"PK")
+    assert re.fullmatch(r"klasteris-\d{4}-\d\d-\d\d-\d{4}\.portal", file.filename)
     assert Transfer.objects.values_list("person", "what", "rows").get() == (coordinator.pk, "members", 4)
 
 
