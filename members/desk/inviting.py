@@ -12,7 +12,7 @@ from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
-from members.models import Member, User
+from members.models import Member, Representative, User
 from members.people.contact_persons import (
     INVITATIONS_PER_REQUEST,
     classify_contacts,
@@ -21,6 +21,7 @@ from members.people.contact_persons import (
     render_example_invitations,
     send_invitations,
 )
+from members.people.trial_people import notes_naming
 
 NAME_FIELDS = ("first_name", "last_name")
 
@@ -108,6 +109,10 @@ class InviteContacts(Step[Identity]):
             " somebody else should vote, such as the director, first give them this role on the member’s page."
         )
         sentences = [summary % {"count": count}, who_votes, describe_invitation_terms(self.sender)]
+        noted = set(notes_naming(Representative.Role.OWNER).values_list("object_id", flat=True))
+        if names := [contact.member.name for contact in self.chosen if contact.member.pk in noted]:
+            message = _("In the trial, somebody else was the main representative of: %(members)s. See their notes.")
+            sentences.append(message % {"members": ", ".join(names)})
         if self.remaining_count:
             message = _(
                 "Invitations are sent in batches, so this page opens again for the rest (%(count)d). Copy your own"

@@ -11,9 +11,10 @@ from members.models import Upload
 
 # Staff without the area “Fees” read notes too. A column whose title is only a year usually has that year's payments.
 SENSITIVE_TITLE = re.compile(
-    r"mok(est|esc|ej|et|a\b|\.)|skol|likut|permok|imok|\binas|\bsum(a|os)\b|saskait|\bbank|iban|apyvart|pajam|peln"
-    r"|atlygin|kain|eksport|\beur(ai|u|o|os)?\b|€|\b(fees?|dues|owe[sd])\b|paid|\bpay|debt|balance|amount|invoic|billing"
-    r"|turnover|revenue|profit|salar|price|export|^20\d\d( ?m\.?)?$"
+    r"mok(est|esc|ej|et|a?\b)|stojamas|priskaic|atsiskait|skol|likut|\binas|\bsum(a|os)\b|saskait|\bbank|iban|apyvart"
+    r"|pajam|peln|atlygin|kain|\beur(ai|u|o|os)?\b|€|\b(fees?|dues|owe[sd])\b|paid|\bpay|debt|balance|amount|invoic"
+    r"|billing|turnover|revenue|profit|salar|price|e(ks|x)port(?!\w* (sal|rink|krypt|market|countr))"
+    r"|^20\d\d( ?m\.?)?$|\bketv"
     r"|(?<!juridinio )\basm(ens|\.) ?kod|\ba\. ?k\b|personal (code|id|n)|gimim|birth"
 )
 # This is a personal code, a bank account or a sum of money, whatever the column's title is.

@@ -6,37 +6,38 @@ from members.import_export.column_titles import column_for_title, normalise_titl
 from members.import_export.rows import TEXT_LENGTH_MAX
 from members.models import Upload
 
-DIRECTOR = re.compile(r"\b(vadov(as|e|o|ai)|direktori(us|e|aus)|director|ceo|manager|head)\b")
-DETAIL = re.compile(r"pastas|mail|telefon|mobil|phone|kontakt|kodas|pareigos|gim")
+# The title of a person's email or phone has a genitive in Lithuanian, and a further word in English.
+PERSON = re.compile(
+    r"\b((vadov|pirminink|savinink|prezident|atstov)(as|e)|direktor(ius|e)|asmuo|vardas)\b"
+    r"|\b(director|ceo|manager|head|owner|person|representative)( name)?$"
+)
 
 
 def find_person_columns(titles: list[str]) -> list[int]:
     """Return the indexes of the columns that have people's names."""
     indexes = []
     for index, title in enumerate(titles):
-        words = normalise_title(title[:TEXT_LENGTH_MAX])
-        if column_for_title(title) == "contact_name" or (DIRECTOR.search(words) and not DETAIL.search(words)):
+        column = column_for_title(title)
+        if column == "contact_name" or (column is None and PERSON.search(normalise_title(title[:TEXT_LENGTH_MAX]))):
             indexes.append(index)
     return indexes
 
 
 def propose_contact_details(titles: list[str], columns: list[str | None]) -> list[str | None]:
-    """Return the columns, changed so that the contact person does not get the other person's email or phone.
+    """Return the columns, changed so that of several emails or phones the contact person gets their own.
 
-    A title such as „El. paštas“ belongs to the nearest person on its left, or to the organisation if there is none.
+    That is one whose title says so, or which stands between their name and the next person's.
     """
-    people = find_person_columns(titles)
-    if len(people) < 2 or "contact_name" not in columns:
+    if "contact_name" not in columns:
         return columns
     start = columns.index("contact_name")
-    end = min((index for index in people if index > start), default=len(titles))
+    end = min((index for index in find_person_columns(titles) if index > start), default=len(titles))
     proposed = list(columns)
-    for field in {"contact_email", "contact_phone"}.intersection(columns):
-        proposed[columns.index(field)] = None
+    for field in ("contact_email", "contact_phone"):
         candidates = [index for index, title in enumerate(titles) if column_for_title(title) == field]
-        own = [index for index in candidates if start < index < end or re.search("(?i)[kc]ont", titles[index])]
-        if fitting := own or [index for index in candidates if index < people[0]]:
-            proposed[fitting[0]] = field
+        if own := [index for index in candidates if start < index < end or re.search("(?i)[kc]ont", titles[index])]:
+            proposed[candidates[0]] = None
+            proposed[own[0]] = field
     return proposed
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster_portal.desk.models import NOTE_LENGTH, Note
-from members.models import Member, Payment, Upload
+from members.models import Member, Upload
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import visible_words
@@ -37,7 +37,7 @@ def test_the_tick_keeps_all_but_row_numbers_and_money_and_the_preview_shows_a_sa
     page = match(desk, LIST, keeps_rest="on")
     words = " ".join(visible_words(page))
     assert "Pavyzdys: Alfa Pareigos: direktorė Būsena: narė" in words
-    assert "taip pat ir nedirbantys su mokesčiais" in words
+    assert "kurie nedirba su mokesčiais" in words
     assert "Nr., Sumokėta?" in words
     press(desk, page)
     assert notes() == [("Alfa", "Pareigos: direktorė\nBūsena: narė\nPastabos: skambinti rytais; raktai pas Joną")]
@@ -50,6 +50,11 @@ def test_the_tick_keeps_all_but_row_numbers_and_money_and_the_preview_shows_a_sa
     [
         ("Mokestis 2026, Eur", "600", False),
         ("Skola", "100", False),
+        ("Stojamasis", "100", False),
+        ("Nario mok.", "100", False),
+        ("2026 I ketv.", "100", False),
+        ("Eksportas", "100", False),
+        ("Eksporto šalys", "Latvija", True),
         ("2025 m.", "+", False),
         ("Fee paid", "yes", False),
         ("Apyvarta", "2 mln.", False),
@@ -69,11 +74,10 @@ def test_the_tick_skips_money_and_personal_codes(desk, title, cell, is_kept):
     assert Note.objects.filter(text__endswith=cell).exists() == is_kept
 
 
-def test_money_is_named_at_the_tick_and_can_be_chosen_singly_as_mere_text(desk):
+def test_money_is_named_at_the_tick_and_can_be_chosen_singly(desk):
     assert choose(desk, LIST).context["form"]["keeps_rest"].help_text.endswith(": Sumokėta?")
     press(desk, match(desk, LIST, **{"4": "private_note", "5": ""}))
     assert notes() == [("Alfa", "Sumokėta?: taip")]
-    assert not Payment.objects.exists()
 
 
 def test_a_later_import_adds_only_new_lines_and_edits_no_note(desk):

@@ -19,10 +19,11 @@ WARNING = "balsuos nario vardu"
         ("Contact;Email;CEO;Email", "Ona;ona@a.lt;Jonas;jonas@a.lt", "ona@a.lt"),
         ("Atstovas;Vadovas;El. paštas;Kontaktinio asmens el. paštas", "Ona;Jonas;jonas@a.lt;ona@a.lt", "ona@a.lt"),
         ("El. paštas;Direktorius (-ė);Kontaktinis asmuo", "info@a.lt;Jonas;Ona", "info@a.lt"),
-        ("Vadovo vardas, pavardė;El. paštas;Kontaktinis asmuo", "Jonas;jonas@a.lt;Ona", ""),
+        ("Kontaktinis asmuo;Direktorė;El. paštas", "Ona;Rūta;info@a.lt", "info@a.lt"),
+        ("Vadovas (vardas, pareigos);El. paštas;Atstovas;El. paštas", "Jonas;jonas@a.lt;Ona;ona@a.lt", "ona@a.lt"),
     ],
 )
-def test_the_contact_person_is_not_proposed_with_the_directors_address(desk, titles, cells, address):
+def test_the_contact_person_is_proposed_with_their_own_address_or_the_only_one(desk, titles, cells, address):
     page = preview(desk, f"Pavadinimas;{titles}\nUAB Alfa;{cells}\n")
     assert WARNING in page.text
     press(desk, page)

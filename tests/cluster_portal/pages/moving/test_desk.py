@@ -38,6 +38,7 @@ from tests.support.uploads import encoded, jpeg
 pytestmark = pytest.mark.usefixtures("trial", "tiny_default_vocabulary")
 PAGE = "/admin/move/"
 VOTERS_PAGE = "/admin/members/member/voters/"
+INVITING_PAGE = "/admin/members/member/invite/"
 
 
 @pytest.fixture
@@ -212,9 +213,10 @@ def test_added_people_move_as_a_note_and_the_form_of_voters_shows_it(moving, cli
     assert not Representative.objects.exists()
     Identity.objects.update(second_factor="offered")
     page = client.get(VOTERS_PAGE)
-    assert page.text.count(": Jonas, vadovas, jonas@example.org") == 1
+    assert words_of(page).count(": Jonas, vadovas, jonas@example.org") == 1
     proposed = [filled_in(page)[f"email_{member.pk}"] for member in (alfa, beta, gama)]
     assert proposed == ["", "b@example.org", "c@example.org"]
+    assert re.findall(r": (\w+)\. (?:See their notes|Žr. jų pastabas)", client.get(INVITING_PAGE).text) == ["b"]
 
     alfa.representatives.create(user=factories.person(), role="voter").delete()
     assert filled_in(client.get(VOTERS_PAGE))[f"email_{alfa.pk}"] == "a@example.org"
