@@ -42,6 +42,7 @@ from members.import_export.rows import (
     Texts,
     find_suspended_lines,
     split_member_rows,
+    use_stored_tag_names,
 )
 from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member, Municipality
@@ -136,6 +137,7 @@ class Importer:
         failed = {(line, columns[index]) for line, index in failed_cells}
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
         self.unknown_choices = skip_unknown_choices(parsed_rows) if at_desk else {}
+        use_stored_tag_names(parsed_rows)
         self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
         self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
         names = {row.line: [row.values.get("name", ""), row.values.get("legal_name", "")] for row in parsed_rows}

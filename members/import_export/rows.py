@@ -327,6 +327,14 @@ def parse_categories(cell: str) -> list[str]:
     return [stored.get(name, name) for name in names]
 
 
+def use_stored_tag_names(rows: list[ParsedRow]) -> None:
+    """Spell the rows' offers and needs as a trigger will store them, so that a second import changes nothing."""
+    lists = [row.values[column] for row in rows for column in ("offers", "seeks") if column in row.values]
+    stored = {name: tag.name_lt for name, tag in Tag.meant_by(set().union(*lists)).items()}
+    for names in lists:
+        names[:] = dict.fromkeys(stored.get(name, name) for name in names)
+
+
 def split_phones(cell: str) -> list[str]:
     """Return the parts of the cell that have enough digits to be phone numbers. A fax comes last."""
     parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)

@@ -83,6 +83,13 @@ def test_an_offer_that_is_too_long_does_not_take_the_others_with_it(desk):
     assert Member.objects.get().offers == ["Rėmų, skirtų stogams, gamyba", "Dažymas"]
 
 
+def test_an_offer_that_is_stored_in_another_spelling_is_no_change(desk):
+    factories.member("Beta", offers=["lazerinis pjovimas"])
+    content = "name;offers;seeks\nUAB Alfa;Lazerinis pjovimas, lenkimas;LAZERINIS PJOVIMAS\n"
+    press(desk, choose(desk, content))
+    assert choose(desk, content).context["outcome"].changes == []
+
+
 def test_the_download_gets_no_proposal(desk):
     factories.member("Grožio institutas", address="Kaunas", language="en")
     outcome = choose(desk, download(desk)).context["upload"].outcome
