@@ -94,6 +94,20 @@ def test_a_later_import_adds_only_new_lines_and_edits_no_note(desk):
     ]
 
 
+@pytest.mark.parametrize("page", ["/admin/members/member/", "/admin/search/"])
+def test_the_desks_search_finds_a_member_by_its_note(desk, client, page):
+    press(desk, preview(desk, "name;Pastabos\nUAB Alfa;vadovas Jonas Žukas\nUAB Beta;kita\n"))
+    found = desk.get(page, {"q": "zukas"}, follow=True).text
+    assert "Alfa" in found
+    assert "Beta" not in found
+    assert client.get("/api/v1/members?q=zukas").json()["count"] == 0
+
+
+def test_the_preview_names_a_new_member_whose_remark_speaks_of_leaving(desk):
+    page = preview(desk, "name;Pastabos\nUAB Alfa;IŠSTOJO 2020-06-30\nUAB Beta;kita\n")
+    assert "apie išstojimą: Alfa Vidinės pastabos" in " ".join(visible_words(page))
+
+
 def test_a_row_that_is_not_imported_leaves_no_note(desk):
     factories.member("Alfa", company_code="301844044")
     factories.member("Beta", company_code="121215434")

@@ -40,5 +40,12 @@ def test_the_director_can_be_chosen_and_the_contact_person_becomes_a_note(desk):
     assert Note.objects.get().text == "Atstovas: Ona\nEl. paštas: o@a.lt"
 
 
+def test_a_mistake_in_changing_the_columns_is_shown_with_what_was_chosen(desk):
+    preview(desk, "Pavadinimas;Vadovas;Atstovas\nUAB Alfa;Jonas;Ona\n")
+    page = desk.post(PAGE, filled_in(desk.get(f"{PAGE}?columns")) | {"1": "contact_name", "match": ""})
+    assert "Tai nurodyta dviem stulpeliams." in page.text
+    assert filled_in(page)["1"] == "contact_name"
+
+
 def test_a_list_with_one_person_in_a_row_says_nothing_of_votes(desk):
     assert WARNING not in choose(desk, "Pavadinimas;Atstovas;Pareigos;Vadovo tel.\nUAB Alfa;Ona;vadovė;1\n").text
