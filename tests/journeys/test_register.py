@@ -24,7 +24,7 @@ def test_a_register_is_imported_from_the_start_page(person):
         page.set_input_files("[name=file]", {"name": "nariai.csv", "mimeType": "text/csv", "buffer": content})
         page.get_by_role("button", name="Tikrinti failą").click()
         if is_first:  # The column mapping is remembered for the next upload.
-            expect(page.get_by_label("Pastabos")).to_have_value("")
+            expect(page.get_by_label("Pastabos")).to_have_value("private_note")
             look("columns")
             page.get_by_role("button", name="Tikrinti failą").click()
 
