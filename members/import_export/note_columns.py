@@ -17,9 +17,10 @@ SENSITIVE_TITLE = re.compile(
     r"|^20\d\d( ?m\.?)?$|\bketv"
     r"|(?<!juridinio )\basm(ens|\.) ?kod|\ba\. ?k\b|personal (code|id|n)|gimim|birth"
 )
+PERSONAL_CODE = re.compile(r"\b[1-6]\d\d[01]\d[0-3]\d{5}\b")
 # This is a personal code, a bank account or a sum of money, whatever the column's title is.
 SENSITIVE_CELL = re.compile(
-    r"\b[1-6]\d\d[01]\d[0-3]\d{5}\b|\bLT\d\d( ?\d{4}){4}|\d ?(€|eur(ai|ų)?\b)|€ ?\d", re.IGNORECASE
+    rf"{PERSONAL_CODE.pattern}|\bLT\d\d( ?\d{{4}}){{4}}|\d ?(€|eur(ai|ų)?\b)|€ ?\d", re.IGNORECASE
 )
 
 
@@ -27,6 +28,10 @@ def is_sensitive_column(upload: Upload, index: int) -> bool:
     """Return whether the column seems to be about money or to have personal codes."""
     title = fold_case_and_accents(upload.titles[index][:TEXT_LENGTH_MAX])
     return bool(SENSITIVE_TITLE.search(title)) or any(SENSITIVE_CELL.search(row[index]) for _line, row in upload.rows)
+
+
+def has_personal_code(upload: Upload, index: int) -> bool:
+    return any(PERSONAL_CODE.search(row[index]) for _line, row in upload.rows)
 
 
 def is_kept_with_the_rest(upload: Upload, index: int) -> bool:

@@ -33,6 +33,11 @@ def test_only_remarks_are_proposed_and_may_have_several_columns(desk, title):
     assert notes() == [("Alfa", f"{title}: pirma\nKitos pastabos: antra")]
 
 
+@pytest.mark.parametrize(("remark", "proposed"), [("skola 300 Eur", "private_note"), ("a. k. 37503151234", "")])
+def test_remarks_are_not_proposed_if_they_hold_a_personal_code(desk, remark, proposed):
+    assert filled_in(choose(desk, f"name;Pastabos\nUAB Alfa;{remark}\n"))["1"] == proposed
+
+
 def test_the_tick_keeps_all_but_row_numbers_and_money_and_the_preview_shows_a_sample(desk, coordinator):
     page = match(desk, LIST, keeps_rest="on")
     words = " ".join(visible_words(page))
