@@ -29,6 +29,9 @@ class AboutQuerySet(models.QuerySet):
 
 
 class NoteQuerySet(AboutQuerySet):
+    def about_members(self) -> Self:
+        return self.filter(content_type__model="member")
+
     def mentioning(self, *addresses: str) -> Self:
         return self.filter(text__iregex="|".join(map(email_mention_pattern, addresses)))
 

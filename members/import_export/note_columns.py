@@ -54,5 +54,5 @@ def read_note_lines(upload: Upload) -> dict[Line, list[str]]:
 
 def load_noted_lines() -> set[tuple[int, str]]:
     """Return each line of the members' notes, with the primary key of its member."""
-    notes = Note.objects.filter(content_type__model="member").values_list("object_id", "text")
+    notes = Note.objects.about_members().values_list("object_id", "text")
     return {(member_pk, line) for member_pk, text in notes for line in lines(text)}

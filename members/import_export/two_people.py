@@ -42,7 +42,7 @@ def propose_contact_details(titles: list[str], columns: list[str | None]) -> lis
 
 
 def describe_first_contact(upload: Upload) -> str:
-    """Return the first row's contact person, in which the user can see whether the name and the address agree."""
+    """Return "name (email)" of the first contact person, so that the preview reveals columns of two people."""
     for _line, row in upload.rows:
         cells = dict(zip(upload.columns, row, strict=True))
         if cells.get("contact_name") and cells.get("contact_email"):

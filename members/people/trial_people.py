@@ -27,7 +27,7 @@ def notes_naming(*roles: str) -> NoteQuerySet:
     for language, _name in settings.LANGUAGES:
         with override(language):
             for role in roles:
-                notes |= Note.objects.filter(content_type__model="member", text__contains=_line_start(role))
+                notes |= Note.objects.about_members().filter(text__contains=_line_start(role))
     return notes
 
 

@@ -7,7 +7,7 @@ from django import forms
 from django.conf import settings
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied, ValidationError
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Prefetch, Q, QuerySet
 from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
@@ -54,7 +54,7 @@ class MembersField(forms.ModelMultipleChoiceField):
 
 class PeopleField(forms.ModelMultipleChoiceField):
     def label_from_instance(self, obj: User) -> str:
-        roles = [f"{role.member}: {role.get_role_display()}" for role in roles_added_by_hand().filter(user=obj)]
+        roles = [f"{role.member}: {role.get_role_display()}" for role in obj.representations.all()]
         return " · ".join(filter(None, [obj.get_full_name(), obj.email, *roles]))
 
 
@@ -84,7 +84,9 @@ class TestsForm(Prompts, forms.Form):
         required=False,
     )
     people = PeopleField(
-        User.objects.filter(pk__in=roles_added_by_hand().values("user")),
+        User.objects.filter(pk__in=roles_added_by_hand().values("user")).prefetch_related(
+            Prefetch("representations", roles_added_by_hand())
+        ),
         label=_("Tick the people who were only tests"),
         help_text=_(
             "The others move as a note on their member, with their roles. On the server, a task reminds you to give"

@@ -99,7 +99,7 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
         Billing.objects.filter(member__in=members),
         MemberPhoto.objects.filter(member__in=members),
         lasting_steps().filter(member__in=members),
-        Note.objects.filter(content_type__model="member", object_id__in=members),
+        Note.objects.about_members().filter(object_id__in=members),
         Picture.objects.filter(file__in=pictures),
         posts,
         Document.objects.filter(post__in=posts),
@@ -110,7 +110,7 @@ def select_records(test_members: QuerySet[Member], test_posts: QuerySet[Post]) -
 
 
 def build_notes_of_people(records: list[Model], test_people: QuerySet[User]) -> list[Note]:
-    """Return unsaved notes that name the people of the members among `records`, with all that the file needs."""
+    """Return unsaved notes that name the people of the members in `records`. Loading needs their keys and times."""
     lines: dict[Member, list[str]] = defaultdict(list)
     for role in roles_added_by_hand().exclude(user__in=test_people):
         if role.member in records:
