@@ -193,9 +193,9 @@ class PostKind:
         """
         return {}
 
-    def text_html(self) -> str:
+    def add_page_markup(self, html: str) -> str:
         """Return the post's sanitised text, with whatever markup the kind adds for showing it on a web page."""
-        return self.post.html
+        return html
 
     def linked_data(self) -> list[dict[str, Any]]:
         """Return the schema.org objects that the post's page embeds, in addition to the article if it is news."""

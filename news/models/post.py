@@ -196,10 +196,11 @@ class Post(EventDetails, CallDetails, PageDetails):
     @property
     def page_html(self) -> SafeString:
         """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
-        html = self.kind.text_html()
+        html = str(self.html)
         # Nobody uploads and describes the photographs a second time for a translation.
-        if self.kind.is_news and self.first_picture and "<img " not in html:
+        if self.first_picture and "<img " not in html:
             html += text.pictures_as_paragraphs(self.body_lt)
+        html = self.kind.add_page_markup(html)
         return mark_safe(text.make_html_responsive(remove_links_to_inactive_members(html)))
 
     @property

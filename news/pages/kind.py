@@ -99,8 +99,8 @@ class PageKind(PostKind):
     url_name = "page"
     template = "news/pages/detail.html"
 
-    def text_html(self) -> str:
-        return add_css_class_to_logos(self.post.html)
+    def add_page_markup(self, html: str) -> str:
+        return add_css_class_to_logos(html)
 
     def linked_data(self) -> list[dict[str, object]]:
         """Return the schema.org objects of the page and of its breadcrumbs. Unlike an article, it has no dates."""

@@ -105,3 +105,9 @@ def test_a_page_cannot_be_an_event():
 def test_a_logo_is_told_from_a_photograph(description, size, is_logo):
     html = Post(is_page=True, body_lt=f"![{description}](/media/news/0123456789abcdef-{size}.webp)").page_html
     assert ('class="text-logo"' in html) is is_logo
+
+
+def test_an_english_page_keeps_the_lithuanian_pictures_and_their_size(client):
+    emblem = "![Finansuoja Europos Sąjunga](/media/news/0123456789abcdef-1440x320.webp)"
+    page(body_lt=f"{emblem}\n\nProjektas", body_en="A project")
+    assert '<img class="text-logo" src="/media/news/0123456789abcdef' in client.get("/en/p/projektai/").text
