@@ -195,4 +195,5 @@ urlpatterns = [
     ),
 ]
 
+handler404 = "cluster_portal.pages.errors.page_not_found"
 handler500 = "cluster_portal.pages.errors.server_error"

@@ -6,7 +6,9 @@ A generated slug never reuses a former one. Staff may give one to another post, 
 then warned that the old links will lead there.
 """
 
-from django.http import Http404
+from django.db.models import Subquery
+from django.db.models.functions import Coalesce
+from django.shortcuts import get_object_or_404
 
 from news.models import Post, PostQuerySet
 
@@ -16,7 +18,7 @@ def get_post_by_slug_or_404(posts: PostQuerySet, slug: str) -> Post:
 
     Pass only posts that the visitor may read, so that an old link does not reveal the new slug to anybody else.
     """
-    post = posts.filter(slug=slug).first() or posts.formerly_at(slug).first()
-    if post is None:
-        raise Http404
-    return post
+    current = Subquery(posts.filter(slug=slug).values("pk"))
+    former = Subquery(posts.formerly_at(slug).values("pk")[:1])
+    # One query serves both, because every unknown URL is looked up here. The history is read only if it is needed.
+    return get_object_or_404(posts, pk=Coalesce(current, former))

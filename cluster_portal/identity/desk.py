@@ -60,7 +60,7 @@ HOME_FIELDS = [
     *_bilingual_field_pairs("picture_alt"),
     "totals_year",
 ]
-CONTACT_FIELDS = ["contact_person", "contact_email", "contact_phone", "postal_address"]
+CONTACT_FIELDS = ["contact_person", "contact_email", "contact_phone", "postal_address", "website"]
 JOINING_FIELDS = [
     *_bilingual_field_pairs("fee", "duties", "benefits", "may_join", "welcome", "decision_time"),
     "statutes_url",

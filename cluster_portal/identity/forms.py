@@ -84,16 +84,14 @@ class IdentityForm(EditForm):
         help_texts = {
             "name_lt": _("At the head of every page, in emails and documents."),
             "short_name_lt": _("At the head of the desk."),
-            "official_name_lt": _("On the page about the cluster, if it differs from the name."),
-            "company_code": _(
-                "In the minutes, if the cluster is a legal entity. Without a coordinating member, the code and the"
-                " registered office are public too."
-            ),
-            "seat": _("In the minutes. Without it, they give the postal address."),
+            "official_name_lt": _("On “About” and in documents, if it differs from the name."),
+            "company_code": _("On “About” and in documents, if the cluster is a legal entity."),
+            "seat": _("On “About” and in documents. Without it, documents give the postal address."),
             "formed_on": _("On the page about the cluster."),
             "contact_person": _("On the home page, “About” and “How to join”, and in the welcome email."),
             "contact_email": _("At the foot of every page. Replies to the portal’s emails go there."),
             "contact_phone": _("At the foot of every page."),
+            "website": _("If the cluster has one besides this portal. Every public page then links to it."),
             "mark": _("Any picture. It stands at the head of every page and document."),
             "introduction_lt": _("One sentence below the heading of the home page. Only the first sentence is shown."),
             "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing is shown."),

@@ -1,22 +1,42 @@
-"""The views for server errors and CSRF failures."""
+"""The views for unknown URLs, server errors and CSRF failures."""
 
 import errno
 import sys
+from contextlib import suppress
 
 from django.conf import settings
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
+from django.core.validators import slug_re
+from django.db import InterfaceError, OperationalError
+from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
+from django.urls import is_valid_path
 from django.utils.translation import gettext as _
-from django.views import csrf
+from django.views import csrf, defaults
 
 from cluster_portal.base.database import is_database_outage
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.uploads.files import NoStorage
+from news.models import Post
+from news.slugs import get_post_by_slug_or_404
 
 # The disk is full, over its quota or read-only.
 DISK_ERRORS = {errno.ENOSPC, errno.EDQUOT, errno.EROFS}
+
+
+def page_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
+    """Lead an address of a former website, such as /2019/10/02/slug/, to the public post or page with that slug.
+
+    The redirect is temporary, because the slug may be given to another post.
+    """
+    slug = request.path.rstrip("/").rpartition("/")[2]
+    # `CommonMiddleware` redirects a URL of the portal that only lacks its final slash.
+    is_own_url = request.resolver_match or is_valid_path(f"{request.path_info}/")
+    if request.method in ("GET", "HEAD") and slug_re.match(slug) and not is_own_url:
+        with suppress(Http404, InterfaceError, OperationalError):
+            return redirect(get_post_by_slug_or_404(Post.objects.published(), slug))
+    return defaults.page_not_found(request, exception)
 
 
 def server_error(request: HttpRequest) -> HttpResponse:

@@ -17,6 +17,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from members.models import Member
+from news.models import Post
 
 WALL_SHOWN = 60
 
@@ -62,13 +63,14 @@ def iframe_snippet(url: str, title: str, height: int) -> SafeString:
 @public_page()
 @require_safe
 def embed_snippets_view(request: HttpRequest) -> HttpResponse:
-    """Show the iframe snippets with which another site can embed the wall of members' logos."""
+    """Show all that a webmaster needs: the links into the portal, the snippets of the wall of logos, and the feeds."""
     wall_url = settings.SITE_URL + reverse("embed-wall")
     cluster = {"cluster": identity().genitive}
     all_members = iframe_snippet(wall_url, _("Members of the %(cluster)s") % cluster, height=480)
     founders = iframe_snippet(f"{wall_url}?founders=1", _("Founders of the %(cluster)s") % cluster, height=240)
     snippets = [(_("All members"), all_members), (_("Founders only"), founders)]
-    return render(request, "pages/embed.html", {"snippets": snippets, "site_url": settings.SITE_URL})
+    has_news = Post.objects.published().in_news().exists()
+    return render(request, "pages/embed.html", {"snippets": snippets, "has_news": has_news})
 
 
 @login_not_required

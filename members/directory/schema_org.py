@@ -18,7 +18,7 @@ def cluster_json_ld() -> dict[str, Any]:
         "name": ours.name,
         "alternateName": alternate_name,
         "legalName": ours.official_name,
-        "url": settings.SITE_URL + reverse("home"),
+        "url": ours.website or settings.SITE_URL + reverse("home"),
         "logo": settings.SITE_URL + reverse("mark", args=["light"]),
         "foundingDate": ours.formed_on.isoformat() if ours.formed_on else "",
         "email": ours.contact_email,

@@ -2,6 +2,7 @@
 
 import re
 import threading
+from datetime import date
 from html import unescape
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -81,3 +82,26 @@ def test_the_snippet_is_copied_by_its_button(browser, live_server):
         assert copied.startswith("<iframe src=")
     finally:
         context.close()
+
+
+# A word that is broken between two lines has two rectangles.
+BROKEN_WORDS = """() => [...document.querySelectorAll("li span:last-child")].flatMap(({firstChild: name}) =>
+    [...name.data.matchAll(/\\S+/g)].filter(({0: word, index}) => {
+        const range = new Range();
+        range.setStart(name, index);
+        range.setEnd(name, index + word.length);
+        return range.getClientRects().length > 1;
+    }).map(([word]) => word))"""
+WHOLE_TILES = "tiles => tiles.filter(tile => tile.getBoundingClientRect().bottom <= innerHeight).length"
+
+
+def test_the_pasted_frame_shows_12_members_on_a_phone_and_25_on_a_wide_page(person):
+    names = ["Alfa", "ELEKTRONIKA", "Baltijos staklės", "Pajūrio technologijos universitetas", "Metalo sprendimai"]
+    for number in range(25):
+        factories.member(f"{names[number % 5]} {number}", joined_on=date(2026, 1, 1 + number))
+    tab = person()
+    tab.goto("/itraukti/siena/")
+    for width, least in ((312, 12), (360, 12), (610, 25), (1280, 25)):
+        tab.set_viewport_size({"width": width, "height": 480})
+        assert tab.locator("li").evaluate_all(WHOLE_TILES) >= least
+        assert tab.evaluate(BROKEN_WORDS) == []

@@ -65,6 +65,12 @@ def test_the_wall_shows_the_founders_then_the_newest_and_no_one_who_left(client,
     assert client.get("/itraukti/siena/?founders=0").content == client.get("/itraukti/siena/").content
 
 
+def test_the_wall_begins_with_the_count_and_the_link_to_all_members(client, founders, settings):
+    url, words = re.findall(r'<a href="([^"]+)"[^>]*>(.*?)</a>', markup(client.get("/en/embed/wall/")))[0]
+    assert url == f"{settings.SITE_URL}/en/members/"
+    assert words.strip() == "The directory: 5 members"
+
+
 def test_an_empty_wall_says_so(client):
     assert "Pirmieji nariai" in client.get("/itraukti/siena/").content.decode()
 
