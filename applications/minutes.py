@@ -28,6 +28,7 @@ from applications.workflow.transitions import VERBS
 from cluster_portal.base.numbering import lock_and_get_next_number
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.issuer import CLUSTER_FIELDS
 from cluster_portal.reports.documents import compile_typst_pdf
 from members.models import Member, User, VoterEvent
 from members.people.voters import AT_ONCE
@@ -35,7 +36,6 @@ from members.people.voters import AT_ONCE
 logger = logging.getLogger(__name__)
 LANGUAGES = [code for code, _name in settings.LANGUAGES]
 LAYOUT = Path(settings.BASE_DIR, "templates", "applications", "minutes.typ")
-CLUSTER_FIELDS = ("official_name_lt", "official_name_en", "company_code", "seat", "postal_address")
 
 
 def issue_ballot_minutes(subject: Subject, ballot: Ballot) -> Minutes:

@@ -18,6 +18,7 @@ from applications.procedures import procedure_of
 from applications.workflow.transitions import VERBS
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.issuer import describe_issuer
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports.glyphs import MARK, printable
 
@@ -28,10 +29,12 @@ def build_minutes_text(minutes: Minutes, language: str) -> MinutesData:
     `templates/applications/minutes.typ` describes the kinds of section.
     """
     with translation.override(language):
+        # Minutes from before 1.4.0 have stored nothing of the cluster.
+        cluster = Identity(name_lt=identity().name, **minutes.content.get("cluster", {}))
         words = {
             "language": language,
-            "cluster": identity().name,
-            "particulars": _describe_cluster(minutes.content),
+            "cluster": cluster.name,
+            "particulars": describe_issuer(cluster),
             "date": format_iso_date(minutes.content["closed_at"]),
             "signatures": {
                 "roles": [pgettext("minutes", "Chair"), pgettext("minutes", "Secretary")],
@@ -47,21 +50,6 @@ def build_minutes_text(minutes: Minutes, language: str) -> MinutesData:
             )
             settable_words["sections"][-1]["sentences"].append(about_mark % {"mark": MARK})
         return settable_words
-
-
-def _describe_cluster(content: MinutesData) -> str:
-    """Return the line with the cluster's legal name, code and address. Minutes from before 1.4.0 have none of them."""
-    cluster = Identity(**content.get("cluster", {}))
-    parts = []
-    if cluster.official_name != identity().name:
-        parts.append(cluster.official_name)
-    if cluster.company_code:
-        parts.append(_("legal entity code %(code)s") % {"code": cluster.company_code})
-    if cluster.seat:
-        parts.append(prefix_with_label(_("registered office"), cluster.seat))
-    else:
-        parts.append(cluster.postal_address)
-    return capfirst(", ".join(part for part in parts if part))
 
 
 def format_iso_date(day: str) -> str:

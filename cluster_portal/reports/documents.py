@@ -20,6 +20,7 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.issuer import describe_issuer
 from cluster_portal.identity.logo import shown_aspect_ratio
 from cluster_portal.reports.glyphs import FONTS, printable
 from cluster_portal.reports.introduction_text import html_to_pdf_blocks
@@ -56,6 +57,7 @@ def render_report_pdf(report: Report) -> bytes:
         for chapter in report.chapters
     ]
     words = {
+        "particulars": describe_issuer(identity()),
         "title": report.title,
         "status": f"{report.status} {report.caveat}".strip(),
         "key_figures": [asdict(figure) for figure in report.key_figures],
@@ -91,6 +93,7 @@ def _serialise_part_for_typst(part: ChapterPart) -> dict[str, object]:
             "columns": part.columns,
             "rows": rows,
             "has_words": part.has_words,
+            "number_heading": part.number_heading,
         }
     if isinstance(part, BarChart):
         bars = [asdict(bar) for bar in part.bars]

@@ -63,6 +63,8 @@ class Listing:
     rows: list[ReportRow]
     # Words are aligned to the left, and numbers to the right.
     has_words: bool = False
+    # If this is set, the PDF numbers the rows in a first column with this heading.
+    number_heading: str = ""
     kind: str = field(default="table", init=False)
 
     @classmethod

@@ -19,6 +19,7 @@ from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.issuer import describe_issuer
 from cluster_portal.reports.desk.views import FILES, download_response
 from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_todays_date
@@ -69,6 +70,7 @@ def list_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
         report.title,
         form=form,
         report=report,
+        particulars=describe_issuer(identity()),
         undated=uncounted_members_on(day).filter(joined_on=None),
         first_recorded_day=first_recorded_day(),
     )
@@ -80,7 +82,9 @@ def _download(day: date, extension: str) -> HttpResponse:
     if extension == "pdf":
         content = render_report_pdf(report)
     else:
-        top_lines = [identity().name, report.title, chapter.title, f"{report.status} {report.caveat}".strip()]
+        # The name and the particulars share a line, so that the table begins in the row in which programs expect it.
+        issuer = " · ".join(part for part in (identity().name, describe_issuer(identity())) if part)
+        top_lines = [issuer, report.title, chapter.title, f"{report.status} {report.caveat}".strip()]
         content = render_workbook(report.listings(), " ".join(chapter.notes), top_lines)
     return download_response(content, f"{TITLE} {day}", extension)
 
@@ -89,7 +93,8 @@ def list_of_members(day: date) -> Report:
     members = Member.objects.on(day).select_related("municipality").prefetch_related("steps")
     rows = [_member_row(member, day) for member in members]
     columns = [capfirst(label) for label in (_("company code"), _("type of organisation"), _("municipality"))]
-    listing = Listing(str(TITLE), _("Member"), [*columns, _("Member since")], rows, has_words=True)
+    columns.append(_("Member since"))
+    listing = Listing(str(TITLE), _("Member"), columns, rows, has_words=True, number_heading=_("No."))
     notes = [_("The names and details are those of the day on which the list was prepared.")]
     caveat = ""
     if left_out := [member.legal_name or member.name for member in uncounted_members_on(day)]:

@@ -13,6 +13,7 @@ from stdnum import iban
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
+from cluster_portal.identity.issuer import current_issuer
 from members.fees import ledger
 from members.fees.classes import EXAMPLE_ENTRY_FEE
 from members.fees.statements.keys import first_occurrence_key
@@ -180,6 +181,7 @@ class ExampleLedger:
             iban=self.account.iban,
             member_name=fee.member.legal_name,
             company_code=fee.member.company_code,
+            issuer=current_issuer(),
             issued_at=_morning_of(day) + timedelta(minutes=5),
             issued_by=self.coordinator,
         )

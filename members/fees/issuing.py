@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
+from cluster_portal.identity.issuer import current_issuer
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
 
@@ -20,6 +21,7 @@ def last_day_to_pay(agreed_day: date | None = None) -> date:
 def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
     """Return an unsaved notice for each fee, with the next numbers of the fee's year. The fees need a `due_on`."""
     account = require_not_none(FeeSettings.current())
+    issuer = current_issuer()
     years = {fee.year for fee in fees}
     sequences = {year: count(peek_next_number(PaymentNotice, "sequence", year=year)) for year in years}
     return [
@@ -34,6 +36,7 @@ def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
             iban=account.iban,
             member_name=fee.member.legal_name or fee.member.name,
             company_code=fee.member.company_code,
+            issuer=issuer,
         )
         for fee in fees
     ]

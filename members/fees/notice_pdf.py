@@ -12,7 +12,10 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import euros
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.issuer import describe_issuer
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports.documents import compile_typst_pdf
 from members.models import PaymentNotice
@@ -58,7 +61,10 @@ def _notice_page_context(notice: PaymentNotice) -> dict[str, object]:
     if notice.to_pay < notice.amount:
         sums.append([_("Already paid or covered by an overpayment"), euros(notice.to_pay - notice.amount)])
     issued_on = date_format(timezone.localdate(notice.issued_at), "DATE_FORMAT")
+    issuer = Identity(**notice.issuer)
     return {
+        "cluster": issuer.name or identity().name,
+        "particulars": describe_issuer(issuer),
         "title": _("Payment notice %(number)s") % {"number": notice.number},
         "issued": _("Issued on %(day)s") % {"day": issued_on},
         "replaces": replacement_note(notice),
@@ -75,6 +81,15 @@ def _notice_page_context(notice: PaymentNotice) -> dict[str, object]:
             [capfirst(_("payment reference")), notice.number],
             [capfirst(_("last day to pay")), date_format(notice.due_on, "DATE_FORMAT")],
         ],
-        "hint": _("Use the notice’s number as the payment reference, so that we recognise your payment."),
+        "hint": _payment_hint(issuer, notice.payee),
         "no_invoice": _("This payment notice is not a tax invoice."),
     }
+
+
+def _payment_hint(issuer: Identity, payee: str) -> str:
+    sentences = [_("Use the notice’s number as the payment reference, so that we recognise your payment.")]
+    # Fees may go to another body, such as the coordinating member, and banks' forms have a field for the payee's code.
+    legal_name = issuer.official_name_lt or issuer.name_lt
+    if issuer.company_code and unaccented_lower_words(payee) != unaccented_lower_words(legal_name):
+        sentences.append(_("The code at the top is the cluster’s. Do not enter it as the payee’s code."))
+    return " ".join(sentences)

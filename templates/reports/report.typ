@@ -9,6 +9,7 @@
 #let rule = 0.6pt + rgb("#848484")
 // A table with more rows than this may continue on the next page.
 #let rows-kept-together = 14
+#let text-width = 162mm
 
 #set document(title: data.title, author: data.cluster)
 #set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
@@ -17,7 +18,7 @@
 #set par(leading: 0.62em, spacing: 1.15em)
 #set page(
   paper: "a4",
-  margin: (x: 24mm, top: 20mm, bottom: 24mm),
+  margin: (x: (210mm - text-width) / 2, top: 20mm, bottom: 24mm),
   footer: context {
     set text(size: 9pt, fill: muted)
     grid(columns: (1fr, auto), column-gutter: 12pt, data.cluster + " · " + data.title, counter(page).display("1 / 1", both: true))
@@ -86,37 +87,56 @@
   ))
 }
 
-#let listing(part, is-sticky) = {
+// The table's last row is made higher by `room-below`, so that it starts a new page if what follows it would.
+#let listing(part, is-sticky, room-below) = {
   let rows = part.rows
+  let is-numbered = part.number_heading != ""
   let is-detail(index) = index >= 0 and index < rows.len() and rows.at(index).is_detail
   // A column of long text would otherwise be squeezed beside the labels.
   let has-sentences = rows.any(row => row.cells.any(cell => cell.text.clusters().len() > 30))
   set text(size: if part.has_words { 9pt } else { 10pt }, number-width: "tabular")
   set table.cell(breakable: false)
   let width = if part.has_words { 27mm } else if has-sentences { 1fr } else { 30mm }
-  let is-short = rows.len() <= rows-kept-together
+  let is-short = rows.len() <= rows-kept-together and room-below == 0pt
+  let room(y) = if y == rows.len() { room-below } else { 0pt }
+  let label-column = if is-numbered { 1 } else { 0 }
+  let headings = (part.subject, ..part.columns)
+  if is-numbered { headings.insert(0, part.number_heading) }
   block(above: 10pt, below: 12pt, breakable: not is-short, sticky: is-short and is-sticky, table(
-    columns: (1fr,) + (width,) * part.columns.len(),
-    align: (x, _) => if x == 0 or part.has_words { left } else { right },
+    columns: (auto,) * label-column + (1fr,) + (width,) * part.columns.len(),
+    align: (x, _) => if x <= label-column or part.has_words { left } else { right },
     // The head is row 0, so `y` is the index of the row that follows.
-    stroke: (_, y) => (bottom: if y == 0 { rule } else if not is-detail(y) { hairline }),
+    stroke: (_, y) => (bottom: if y == 0 { rule } else if not is-detail(y) and room(y) == 0pt { hairline }),
     inset: (x, y) => (
       left: if x == 0 { 0pt } else { 6pt }, right: 0pt,
-      top: if is-detail(y - 1) { 2pt } else { 5pt }, bottom: if is-detail(y) { 2pt } else { 5pt },
+      top: if is-detail(y - 1) { 2pt } else { 5pt }, bottom: room(y) + if is-detail(y) { 2pt } else { 5pt },
     ),
-    table.header(..(part.subject, ..part.columns).map(column => text(size: 9pt, weight: 600, fill: muted, column))),
-    ..rows.map(row => {
+    table.header(..headings.map(column => text(size: 9pt, weight: 600, fill: muted, column))),
+    ..rows.enumerate(start: 1).map(((number, row)) => {
       let show-cell(cell) = if row.is_detail or cell.is_unknown { small(cell.text) } else { cell.text }
       let name = if row.is_detail { small(row.label) } else { row.label }
       if row.caveat != "" { name += linebreak() + small(row.caveat) }
+      if is-numbered { (str(number) + ".",) }
       (name, ..row.cells.map(show-cell))
     }).flatten(),
   ))
+  if room-below > 0pt { v(-room-below) }
+}
+
+#let closing(chapter) = {
+  for note in chapter.notes { block(sticky: data.signature != "", par(small(note))) }
+  if data.signature != "" and chapter == data.chapters.last() {
+    block(above: 16mm, width: 90mm, stroke: (top: rule), inset: (top: 5pt), small(data.signature))
+  }
 }
 
 #grid(
   columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-  image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster), text(size: 13pt, weight: 600, fill: primary, data.cluster),
+  image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster),
+  {
+    text(size: 13pt, weight: 600, fill: primary, data.cluster)
+    if data.particulars != "" { block(above: 7pt, small(data.particulars)) }
+  },
 )
 #heading(level: 1, data.title)
 #block(above: 12pt, text(fill: muted, data.status))
@@ -132,9 +152,12 @@
   heading(level: 2, chapter.title)
   for (index, part) in chapter.parts.enumerate() {
     let following = chapter.parts.slice(index + 1)
-    if part.kind == "table" {
+    if part.kind == "table" and data.signature != "" and following == () and part.rows != () {
+      // A signature must share its page with a row of what it signs.
+      context listing(part, false, calc.min(measure(closing(chapter), width: text-width).height + 12pt, 120mm))
+    } else if part.kind == "table" {
       // The sentences and notes below a table explain it, so they must not start a page without it.
-      listing(part, following != () or chapter.notes != ())
+      listing(part, following != () or chapter.notes != (), 0pt)
     } else if part.kind == "chart" {
       chart(part)
     } else {
@@ -142,10 +165,6 @@
       prose(part, following != () and following.first().kind == "table")
     }
   }
-  // A signature must not stand alone on a page.
-  for note in chapter.notes { block(sticky: data.signature != "", par(small(note))) }
+  closing(chapter)
 }
 #if data.nothing != "" { block(above: 24pt, data.nothing) }
-#if data.signature != "" {
-  block(above: 16mm, width: 90mm, stroke: (top: rule), inset: (top: 5pt), small(data.signature))
-}

@@ -18,7 +18,10 @@
   grid(
     columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
     pdf.artifact(image(bytes(data.mark), format: "svg", height: 32pt, width: 32pt * data.mark_ratio, fit: "contain")),
-    text(size: 13pt, weight: 600, fill: primary, data.cluster),
+    {
+      text(size: 13pt, weight: 600, fill: primary, notice.cluster)
+      if notice.particulars != "" { block(above: 7pt, label(notice.particulars)) }
+    },
   )
   heading(level: 1, notice.title)
   par(text(fill: muted, notice.issued))

@@ -7,6 +7,7 @@ import pytest
 from openpyxl import load_workbook
 
 from cluster_portal.identity.current import identity
+from cluster_portal.reports.documents import render_report_pdf
 from members.desk import reports
 from members.desk.list_report import list_of_members
 from members.desk.steps import apply_step_by_kind
@@ -93,3 +94,15 @@ def test_a_day_that_has_not_been_gives_no_list(desk, day):
     page = desk.get(URL, {"day": day, "download": "pdf"})
     assert page.context["form"].errors["day"][0] in page.text
     assert "report" not in page.context
+
+
+@pytest.mark.slow
+def test_the_pdf_numbers_its_rows_and_its_signature_shares_a_page_with_the_last_one():
+    pages_seen = set()
+    for number in range(1, 36):
+        member_with_history(f"Narys {number:02}")
+        pages = pdf.pages(render_report_pdf(list_of_members(YEAR_END)))
+        assert f"{number}. Narys {number:02}" in pages[-1]
+        assert "parašas" in pages[-1]
+        pages_seen.add(len(pages))
+    assert pages_seen == {1, 2}

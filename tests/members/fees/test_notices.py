@@ -8,6 +8,7 @@ import pytest
 from django.utils import timezone, translation
 from pypdf import PdfReader
 
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resend
 from cluster_portal.mail.roles import check_unsent_emails
@@ -230,6 +231,8 @@ def test_emails_go_to_the_billing_email_or_main_representatives_or_the_contact(s
 
 def test_the_longest_names_fit_on_one_page_and_stay_text(staff):
     FeeSettings.objects.update(payee="Asociacija " * 12)
+    long_texts = {"name_lt": "Klasteris " * 12, "official_name_lt": "Sąjunga " * 25, "seat": "Gatvė 1, " * 22}
+    Identity.objects.update(**long_texts, company_code="305000001")
     name = "#panic() *ŽŪB* 漢 " + "Ilgas pavadinimas " * 10
     fee = fees.fee(factories.member(legal_name=name), "9999999.99")
     fees.notice(fee)
