@@ -89,7 +89,8 @@ def _notice_page_context(notice: PaymentNotice) -> dict[str, object]:
 def _payment_hint(issuer: Identity, payee: str) -> str:
     sentences = [_("Use the notice’s number as the payment reference, so that we recognise your payment.")]
     # Fees may go to another body, such as the coordinating member, and banks' forms have a field for the payee's code.
+    # The sentence must also be true if the bank merely spells the cluster's name in another way.
     legal_name = issuer.official_name_lt or issuer.name_lt
     if issuer.company_code and unaccented_lower_words(payee) != unaccented_lower_words(legal_name):
-        sentences.append(_("The code at the top is the cluster’s. Do not enter it as the payee’s code."))
+        sentences.append(_("The code at the top is the cluster’s. Do not use it if the payee is another organisation."))
     return " ".join(sentences)

@@ -10,6 +10,9 @@
 // A table with more rows than this may continue on the next page.
 #let rows-kept-together = 14
 #let text-width = 162mm
+#let table-gap = 12pt
+// A row cannot be broken, so it must stay well below the height of a page.
+#let room-below-max = 120mm
 
 #set document(title: data.title, author: data.cluster)
 #set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
@@ -88,7 +91,8 @@
 }
 
 // The table's last row is made higher by `room-below`, so that it starts a new page if what follows it would.
-#let listing(part, is-sticky, room-below) = {
+// What follows is then pulled up into that room.
+#let listing(part, is-sticky: false, room-below: 0pt) = {
   let rows = part.rows
   let is-numbered = part.number_heading != ""
   let is-detail(index) = index >= 0 and index < rows.len() and rows.at(index).is_detail
@@ -102,7 +106,7 @@
   let label-column = if is-numbered { 1 } else { 0 }
   let headings = (part.subject, ..part.columns)
   if is-numbered { headings.insert(0, part.number_heading) }
-  block(above: 10pt, below: 12pt, breakable: not is-short, sticky: is-short and is-sticky, table(
+  block(above: 10pt, below: table-gap, breakable: not is-short, sticky: is-short and is-sticky, table(
     columns: (auto,) * label-column + (1fr,) + (width,) * part.columns.len(),
     align: (x, _) => if x <= label-column or part.has_words { left } else { right },
     // The head is row 0, so `y` is the index of the row that follows.
@@ -153,11 +157,14 @@
   for (index, part) in chapter.parts.enumerate() {
     let following = chapter.parts.slice(index + 1)
     if part.kind == "table" and data.signature != "" and following == () and part.rows != () {
-      // A signature must share its page with a row of what it signs.
-      context listing(part, false, calc.min(measure(closing(chapter), width: text-width).height + 12pt, 120mm))
+      // A signature shares its page with a row of what it signs, or else with the end of very long notes.
+      context {
+        let height = table-gap + measure(closing(chapter), width: text-width).height
+        listing(part, room-below: calc.min(height, room-below-max))
+      }
     } else if part.kind == "table" {
       // The sentences and notes below a table explain it, so they must not start a page without it.
-      listing(part, following != () or chapter.notes != (), 0pt)
+      listing(part, is-sticky: following != () or chapter.notes != ())
     } else if part.kind == "chart" {
       chart(part)
     } else {

@@ -17,7 +17,7 @@ from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
 PARTICULARS = "Asociacija „Slėnis“, juridinio asmens kodas 305000001, buveinė: Sodų g. 1"
-WARNING = "Neįrašykite jo kaip gavėjo kodo."
+WARNING = "Jei gavėjas – kita organizacija, šio kodo nenaudokite."
 
 
 @pytest.fixture(autouse=True)

@@ -6,7 +6,9 @@ import pytest
 from django.utils import timezone
 from lxml import html
 
+from cluster_portal.identity.cluster_file import OWN_FILE, load, read_file
 from cluster_portal.identity.models import Identity
+from members.directory.schema_org import cluster_json_ld
 from members.models import User
 from news.models import Post
 from tests.support.identity.desk import save
@@ -29,6 +31,13 @@ def test_the_address_that_was_saved_at_the_desk_heads_the_public_pages(desk):
     for path in ("/", "/nariai/", "/paskyra/login/", "/nera-tokio/"):
         assert links_to_website(desk, path, "header") == ["Klasterio svetainė"]
     assert links_to_website(desk, "/en/", "header") == ["The cluster’s website"]
+
+
+def test_a_cluster_file_takes_the_address_and_search_engines_are_told(bare):
+    file = read_file(OWN_FILE)
+    file["identity"]["website"] = WEBSITE
+    load(file)
+    assert cluster_json_ld()["url"] == WEBSITE
 
 
 def test_only_an_empty_list_of_news_points_to_the_website(client):
