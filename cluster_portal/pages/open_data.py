@@ -85,9 +85,12 @@ def embedded_logo_wall_view(request: HttpRequest) -> HttpResponse:
     """
     members = Member.objects.public()
     count = members.count()
+    title = _("Members of the %(cluster)s")
     if request.GET.get("founders", "") not in ("", "0"):
         members = members.filter(is_founder=True)
+        title = _("Founders of the %(cluster)s")
     shown = members.only("name", "slug", "logo").order_by(
         "-is_founder", F("joined_on").desc(nulls_last=True), "sort_key", "pk"
     )
-    return render(request, "pages/embed_wall.html", {"members": shown[:WALL_SHOWN], "count": count})
+    context = {"title": title % {"cluster": identity().genitive}, "members": shown[:WALL_SHOWN], "count": count}
+    return render(request, "pages/embed_wall.html", context)

@@ -80,6 +80,7 @@ class PostForm(EditForm):
             "short_title_lt": _("Short title"),
             "is_closed_early": _("Close the partner search before its last day"),
         }
+        error_messages = {"slug": {"unique": _("Another post or page has this end of the link. Choose another.")}}
         widgets = {
             name: forms.Textarea(attrs={"rows": 3})
             for name in ("summary_lt", "summary_en", "corrections_lt", "corrections_en", "outcome")

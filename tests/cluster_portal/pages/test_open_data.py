@@ -71,6 +71,11 @@ def test_the_wall_begins_with_the_count_and_the_link_to_all_members(client, foun
     assert words.strip() == "The directory: 5 members"
 
 
+def test_the_wall_of_founders_is_headed_so(client):
+    assert "<h1>Members of the " in markup(client.get("/en/embed/wall/"))
+    assert "<h1>Founders of the " in markup(client.get("/en/embed/wall/?founders=1"))
+
+
 def test_an_empty_wall_says_so(client):
     assert "Pirmieji nariai" in client.get("/itraukti/siena/").content.decode()
 

@@ -77,7 +77,8 @@ def test_a_long_text_is_taken(desk):
 
 def test_an_address_that_is_taken_is_refused(desk):
     post()
-    assert "slug" in desk.post(ADD, data(slug="a")).context["adminform"].form.errors
+    [error] = desk.post(ADD, data(slug="a")).context["adminform"].form.errors["slug"]
+    assert error.startswith("Tokią nuorodos pabaigą jau turi kitas įrašas")
 
 
 def test_the_preview_shows_what_is_typed_and_keeps_nothing(desk):
