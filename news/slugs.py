@@ -8,7 +8,7 @@ then warned that the old links will lead there.
 
 from django.db.models import Subquery
 from django.db.models.functions import Coalesce
-from django.shortcuts import get_object_or_404
+from django.http import Http404
 
 from news.models import Post, PostQuerySet
 
@@ -18,7 +18,15 @@ def get_post_by_slug_or_404(posts: PostQuerySet, slug: str) -> Post:
 
     Pass only posts that the visitor may read, so that an old link does not reveal the new slug to anybody else.
     """
+    post = posts.filter(slug=slug).first() or posts.formerly_at(slug).first()
+    if post is None:
+        raise Http404
+    return post
+
+
+def find_public_post(slug: str) -> Post | None:
+    """Return the public post that has the slug or had it last. Every unknown URL asks, so this takes one query."""
+    posts = Post.objects.published()
     current = Subquery(posts.filter(slug=slug).values("pk"))
     former = Subquery(posts.formerly_at(slug).values("pk")[:1])
-    # One query serves both, because every unknown URL is looked up here. The history is read only if it is needed.
-    return get_object_or_404(posts, pk=Coalesce(current, former))
+    return posts.filter(pk=Coalesce(current, former)).first()

@@ -8,7 +8,7 @@ from django.conf import settings
 from django.contrib import messages
 from django.core.validators import slug_re
 from django.db import InterfaceError, OperationalError
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.urls import is_valid_path
@@ -18,8 +18,7 @@ from django.views import csrf, defaults
 from cluster_portal.base.database import is_database_outage
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.uploads.files import NoStorage
-from news.models import Post
-from news.slugs import get_post_by_slug_or_404
+from news.slugs import find_public_post
 
 # The disk is full, over its quota or read-only.
 DISK_ERRORS = {errno.ENOSPC, errno.EDQUOT, errno.EROFS}
@@ -34,8 +33,9 @@ def page_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
     # `CommonMiddleware` redirects a URL of the portal that only lacks its final slash.
     is_own_url = request.resolver_match or is_valid_path(f"{request.path_info}/")
     if request.method in ("GET", "HEAD") and slug_re.match(slug) and not is_own_url:
-        with suppress(Http404, InterfaceError, OperationalError):
-            return redirect(get_post_by_slug_or_404(Post.objects.published(), slug))
+        with suppress(InterfaceError, OperationalError):
+            if post := find_public_post(slug):
+                return redirect(post)
     return defaults.page_not_found(request, exception)
 
 

@@ -266,7 +266,7 @@ def test_an_ordinary_page_is_never_served_without_its_menu_links(client, menu_qu
 
 
 def test_an_unknown_address_is_answered_without_the_database(client, menu_query_fails, monkeypatch):
-    monkeypatch.setattr("cluster_portal.pages.errors.get_post_by_slug_or_404", Mock(side_effect=OperationalError))
+    monkeypatch.setattr("cluster_portal.pages.errors.find_public_post", Mock(side_effect=OperationalError))
     response = client.get("/nera-tokio/")
     page = markup(response)
     assert (response.status_code, dict(response.cookies)) == (404, {})

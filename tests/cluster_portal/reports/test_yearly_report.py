@@ -106,13 +106,14 @@ def test_the_page_and_the_pdf_show_the_same_in_the_same_order(name, language, cl
 
     with translation.override(language):
         cluster = identity().name
+        letterhead = cluster + identity().official_name
     sheets = pdf.pages(document)
     printed = ""
     for number, sheet in enumerate(sheets, 1):
         footer = f"{cluster} · {title.text} {number} / {len(sheets)}"
         assert sheet.endswith(footer)
         printed += sheet.removesuffix(footer)
-    shown = cluster + title.text + status.text_content() + article.text_content()
+    shown = letterhead + title.text + status.text_content() + article.text_content()
     assert "".join(printed.split()) == "".join(shown.split())
 
     structure = ["H1", "H2", "H3", "Table", "TR"]
