@@ -96,6 +96,9 @@ def list_of_members(day: date) -> Report:
     columns.append(_("Member since"))
     listing = Listing(str(TITLE), _("Member"), columns, rows, has_words=True, number_heading=_("No."))
     notes = [_("The names and details are those of the day on which the list was prepared.")]
+    if day < (began := first_recorded_day()):
+        message = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
+        notes.append(message % {"day": date_format(began)})
     caveat = ""
     if left_out := [member.legal_name or member.name for member in uncounted_members_on(day)]:
         caveat = _("Members without a day of joining (%(count)s) are not counted.") % {"count": len(left_out)}

@@ -1,6 +1,6 @@
 """Tests of the report "List of members"."""
 
-from datetime import date
+from datetime import date, timedelta
 from io import BytesIO
 
 import pytest
@@ -8,6 +8,7 @@ from openpyxl import load_workbook
 
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.documents import render_report_pdf
+from cluster_portal.reports.permissions import first_recorded_day
 from members.desk import reports
 from members.desk.list_report import list_of_members
 from members.desk.steps import apply_step_by_kind
@@ -78,6 +79,7 @@ def test_the_page_and_both_files_have_the_facts_and_name_no_people(desk):
         assert "Number of members: 1" in text
         assert "(1) are not counted" in text
         assert "Suspended on that day" in text
+        assert "Figures for earlier times may be incomplete." in text
         assert identity().name_en in text
     assert "signature" in printed
     assert (sheet["A6"].data_type, sheet["E6"].value.date()) == ("s", JOINED)
@@ -87,6 +89,12 @@ def test_todays_list_has_a_member_without_a_day_of_joining(desk):
     member_with_history("Beta", joined_on=None)
     [listing] = desk.get(URL).context["report"].listings()
     assert [(row.label, row.values[-1]) for row in listing.rows] == [("Beta", None)]
+
+
+def test_only_a_list_from_before_the_portals_records_says_that_it_may_be_incomplete():
+    began = first_recorded_day()
+    assert "neišsamūs" in list_of_members(began - timedelta(days=1)).chapters[0].notes[-1]
+    assert "neišsamūs" not in list_of_members(began).chapters[0].notes[-1]
 
 
 @pytest.mark.parametrize("day", ["", "2024-02-30", "0001-01-01", "9999-12-31"])
