@@ -4,10 +4,12 @@ from django.contrib import admin, messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path, reverse
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.applicants import find_paying_applicants
@@ -15,6 +17,7 @@ from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
 from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
+from members.permissions import logged_in_user_or_403
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -37,7 +40,10 @@ def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         return redirect("admin:fees")
     messages.success(request, _("Saved. Fees that have been proposed keep their amounts."))
     if form.stored.iban != form.cleaned_data["iban"] and Fee.objects.unpaid().exclude(due_on=None).exists():
-        messages.warning(request, _("Unpaid notices still name the old account. Send them again if it is closed."))
+        warning = _("Unpaid notices still name the old account. Send them again if it is closed.")
+        messages.warning(request, warning)
+        # The message is shown only once, and the notices are sent one by one.
+        Task.objects.create(text=warning, due_on=timezone.localdate(), assignee=logged_in_user_or_403(request))
     return redirect("admin:fees")
 
 
