@@ -25,7 +25,7 @@ def get_post_by_slug_or_404(posts: PostQuerySet, slug: str) -> Post:
 
 
 def find_public_post(slug: str) -> Post | None:
-    """Return the public post that has the slug or had it last. Every unknown URL asks, so this takes one query."""
+    """Return the public post that has the slug or had it last, in one query, because the 404 handler calls this."""
     posts = Post.objects.published()
     current = Subquery(posts.filter(slug=slug).values("pk"))
     former = Subquery(posts.formerly_at(slug).values("pk")[:1])

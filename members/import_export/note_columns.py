@@ -25,7 +25,7 @@ SENSITIVE_CELL = re.compile(
 
 
 def is_sensitive_column(upload: Upload, index: int) -> bool:
-    """Return whether the column seems to be about money or to have personal codes."""
+    """Return whether the column seems to be about money or to hold people's national identity numbers."""
     title = fold_case_and_accents(upload.titles[index][:TEXT_LENGTH_MAX])
     return bool(SENSITIVE_TITLE.search(title)) or any(SENSITIVE_CELL.search(row[index]) for _line, row in upload.rows)
 

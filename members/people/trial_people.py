@@ -1,4 +1,4 @@
-"""The people who had roles in a trial. Its file creates no account or role, so they reach the server as notes."""
+"""Records a trial's representatives as notes on their members, because moving to a server creates no accounts."""
 
 from django.conf import settings
 from django.db.models import F, QuerySet
@@ -11,7 +11,7 @@ from members.models import Representative
 
 
 def roles_added_by_hand() -> QuerySet[Representative]:
-    """Return the roles of everybody but the members' own contact persons, whom the server proposes again."""
+    """Return the representatives who are not their member's contact person. Contact persons move with their member."""
     roles = Representative.objects.filter(user__is_active=True).exclude(user__email__iexact=F("member__contact_email"))
     return roles.select_related("member", "user").order_by("member__sort_key", "user", "role")
 

@@ -113,7 +113,7 @@ def _save_records(file: TrialFile, checked_uploads: ZipFile, by: User) -> None:
 
 
 def _add_task_about_people(by: User) -> None:
-    """Name the members whose notes have people from the trial. Only names that do not fit get a further task."""
+    """Create a task to add the trial's representatives again, or several if one cannot hold the members' names."""
     members = Member.objects.filter(pk__in=notes_naming(*Representative.Role.values).values("object_id"))
     with translation.override(by.language):
         start = _("Before you invite the members, add the trial’s representatives again. See the notes of:")
