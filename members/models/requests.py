@@ -14,7 +14,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
-from members.models.member import Member, logo_url
+from members.models.member import CONFIRMATION_LASTS, Member, logo_url
 from members.models.people import User
 
 
@@ -184,11 +184,16 @@ class ConfirmationQuerySet(models.QuerySet):
         """Return the yearly requests to confirm a member's data that are overdue even after the last reminder."""
         return self.left_alone().filter(times_asked=YearlyConfirmation.ASKED_MOST)
 
+    def ignored_for_a_year(self) -> Self:
+        """Return the unanswered requests whose first email went a year ago, judging by the time of their last one."""
+        time_of_reminders = (YearlyConfirmation.ASKED_MOST - 1) * YearlyConfirmation.TIME_TO_ANSWER
+        return self.open().filter(asked_at__lte=timezone.now() - CONFIRMATION_LASTS + time_of_reminders)
+
 
 class YearlyConfirmation(models.Model):
     """A yearly request to a member's main representatives to confirm its data and its list of people.
 
-    If nobody answers, they get two reminders.
+    If nobody answers, they get two reminders, and the request starts again a year later.
     """
 
     ASKED_MOST = 3

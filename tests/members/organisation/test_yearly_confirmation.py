@@ -62,6 +62,28 @@ def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees
     assert waits(client, coordinator)
 
 
+@pytest.mark.parametrize("ignored_days", [365, 3 * 365])
+def test_a_member_that_ignored_the_emails_gets_one_new_request_after_a_year(client, owner, coordinator, ignored_days):
+    for days in (0, 14, 14):
+        let_pass(days)
+        send_confirmation_requests()
+    let_pass(364 - 28)
+    assert send_confirmation_requests() == 0
+    let_pass(ignored_days - 364)
+    assert send_confirmation_requests() == 1
+    assert send_confirmation_requests() == 0
+    kinds = list(OutgoingMail.objects.order_by("pk").values_list("kind", flat=True))
+    assert kinds[3:] == ["confirmation_asked"]
+    assert not waits(client, coordinator)
+
+
+def test_an_ignored_request_does_not_start_again_while_nobody_can_get_it(client, member, owner, coordinator):
+    YearlyConfirmation.objects.create(member=member, times_asked=3, asked_at=timezone.now() - timedelta(days=400))
+    member.representatives.filter(user=owner).delete()
+    assert send_confirmation_requests() == 0
+    assert waits(client, coordinator)
+
+
 def test_only_who_was_not_confirmed_for_a_year_and_has_an_owner_is_asked(member):
     assert send_confirmation_requests() == 0  # The member has no owner yet.
     Representative.objects.create(member=member, user=factories.person(), role="owner")
