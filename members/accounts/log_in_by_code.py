@@ -20,7 +20,6 @@ from django.db import IntegrityError, transaction
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils import translation
 from django.utils.decorators import method_decorator
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
@@ -28,6 +27,7 @@ from django.views.generic import FormView
 
 from cluster_portal.base.database import violated_constraint
 from members.models import User
+from members.people.languages import language_for_signing_up
 
 UNIQUE_EMAIL_CONSTRAINTS = ("members_user_email_key", "user_email_unique")
 # The session key of the email address that was entered last, so that the user can go back and correct it.
@@ -65,7 +65,7 @@ def get_or_create_verified_user(address: str) -> User:
     """
     try:
         with transaction.atomic():
-            user = User.objects.create_user(address, language=translation.get_language())
+            user = User.objects.create_user(address, language=language_for_signing_up(address))
             EmailAddress.objects.create(user=user, email=user.email, verified=True, primary=True)
             return user
     except IntegrityError as error:

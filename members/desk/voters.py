@@ -112,7 +112,8 @@ class AppointVoters(Step):
     def take(self, by: User) -> str:
         with alerting_on_self_granted_access(by):
             for founder, person in self.chosen.items():
-                MemberInvitation(organisation=founder, role=VOTER).take_in(person.get_or_create_account())
+                account = person.get_or_create_account(founder.language)
+                MemberInvitation(organisation=founder, role=VOTER).take_in(account)
         notify_of_voter_changes()
         newest = Representative.objects.filter(role=VOTER).latest("pk")
         moment = date_format(localtime(newest.votes_from), "DATETIME_FORMAT")

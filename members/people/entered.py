@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 from allauth.account.models import EmailAddress
+from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
@@ -58,8 +59,8 @@ class EnteredPerson:
         if self.account and (obstacle := appointment.obstacle(self.account)):
             raise ValidationError(obstacle)
 
-    def get_or_create_account(self) -> User:
-        """Return the account unchanged, or create one that only the reader of the mailbox can log in to."""
+    def get_or_create_account(self, language: str = settings.LANGUAGE_CODE) -> User:
+        """Return the account unchanged, or create one in `language` that only the mailbox's reader can log in to."""
         if self.account:
             return self.account
         name, job_title = split_job_title(self.name)
@@ -71,6 +72,7 @@ class EnteredPerson:
             last_name=last_name,
             job_title=job_title[: User._meta.get_field("job_title").max_length],
             phone=self.phone,
+            language=language,
         )
         EmailAddress.objects.create(user=account, email=account.email, primary=True)
         return account

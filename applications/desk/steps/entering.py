@@ -16,7 +16,6 @@ from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.exceptions import AlreadyKnown
 from applications.models import Application, Attachment, FormQuestion
 from applications.workflow import admission, joining
-from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.changes import get_forward_field
@@ -129,9 +128,7 @@ class EnterApplication(Step[Application], LetterForm):
         # After a double click, the second request waits here and then finds what the first has created.
         lock_table(Application)
         person = EnteredPerson.find(self.record.contact_email, self.record.contact_name)
-        applicant = person.get_or_create_account()
-        if not person.account:
-            save_fields(applicant, language=self.cleaned_data["language"])
+        applicant = person.get_or_create_account(self.cleaned_data["language"])
         # Without a company code, the verb would not notice the second request.
         if applicant.applications.open().filter(name=self.record.name).exists():
             raise AlreadyKnown(gettext("This organisation already has an open application."))

@@ -519,3 +519,11 @@ def test_a_former_representatives_account_does_not_pass_to_a_successor(desk, alf
     assert "previewed" not in filled_in(page)
     assert "This account also acts for “Beta”" in page.text
     take(desk, alfa, "add_person", email=ONA, roles=["owner"])
+
+
+@pytest.mark.parametrize("language", ["lt", "en"])
+def test_a_new_account_and_its_email_are_in_the_members_language(desk, alfa, language):
+    Member.objects.update(language=language)
+    take(desk, alfa, "add_person", email=JONAS, roles=["owner"])
+    assert User.objects.get(email=JONAS).language == language
+    assert {mail.language for mail in OutgoingMail.objects.filter(to=JONAS)} == {language}
