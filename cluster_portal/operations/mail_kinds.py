@@ -1,10 +1,13 @@
 """The monthly report email, with its title at the desk and its placeholders."""
 
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import ngettext
 
 from cluster_portal.mail.kinds import Context, EmailKind, Placeholder
+from cluster_portal.mail.placeholders import link_placeholder
 from cluster_portal.mail.topics import Topics
 
 RESTART_WARNING = _("The portal’s server needs a restart to finish an update. Forward this email to whoever runs it.")
@@ -17,6 +20,23 @@ UPDATES_WARNING = _(
 def _format_monthly_figures(context: Context) -> str:
     """Return the month's figures as text, with one "label: count" per line."""
     return "\n".join(f"{label}: {count}" for label, count in context["counts"])
+
+
+def _describe_waiting_applications(context: Context) -> str:
+    if not context.get("waiting"):
+        return ""
+    message = ngettext(
+        "%(waiting)d application needs your decision.",
+        "%(waiting)d applications need your decision.",
+        context["waiting"],
+    )
+    return message % context
+
+
+def _waiting_applications_path(context: Context) -> str:
+    if not context.get("waiting"):
+        return ""
+    return reverse("admin:applications_application_open")
 
 
 def seal_check_command(value: str) -> str:
@@ -39,6 +59,13 @@ KINDS = [
                 _("May 2027"),
                 lambda context: date_format(context["month"], "YEAR_MONTH_FORMAT"),
             ),
+            Placeholder(
+                "waiting",
+                _("how many applications need a decision, if any do"),
+                _("2 applications need your decision."),
+                _describe_waiting_applications,
+            ),
+            link_placeholder("applications", _("link: the applications that wait"), _waiting_applications_path),
             Placeholder(
                 "server",
                 _("a warning about the server, if there is one"),

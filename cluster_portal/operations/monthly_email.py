@@ -1,4 +1,4 @@
-"""The monthly email to the coordinator's staff, with last month's figures and the latest seal.
+"""The monthly email to the coordinator's staff, with what waits for them, last month's figures and the latest seal.
 
 The yearly report shows the same figures.
 """
@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from django.utils import timezone
 from django.utils.functional import Promise
 
-from cluster_portal.desk.permissions import staff_with_access
+from cluster_portal.desk.permissions import DeskArea, staff_with_access, works_on
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.operations.checks import debian, run_check
@@ -35,8 +35,9 @@ class Counted:
     whole_list: Callable[[int], str] = lambda year: ""
 
 
-# `contents.py` registers the figures.
+# `contents.py` registers the figures, and the function that counts the applications which wait for the staff.
 COUNTED: list[Counted] = []
+WAITING_APPLICATIONS: list[Callable[[], int]] = []
 
 
 def queue_monthly_email() -> None:
@@ -51,9 +52,14 @@ def queue_monthly_email() -> None:
     seal = Seal.objects.last()
     if today.day > LAST_DAY_TO_SEND or seal is None or OutgoingMail.objects.filter(occasion=key).exists():
         return
+    waiting = sum(count() for count in WAITING_APPLICATIONS)
+    recipients = []
+    for user in staff_with_access():
+        own_context = {"waiting": waiting if works_on(user, DeskArea.APPLICATIONS) else 0}
+        recipients.append(Recipient(user.email, user.language, str(user), alone=own_context))
     queue_mails(
         key=key,
-        recipients=[Recipient(user.email, user.language, str(user)) for user in staff_with_access()],
+        recipients=recipients,
         template="operations/emails/month",
         context={
             "month": first_day,

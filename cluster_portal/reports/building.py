@@ -128,7 +128,10 @@ class FigureComparison:
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
             label = row.key_label or row.label
             out_of = _format_out_of_total(row)
-            key_figures.append(KeyFigure(label, format_value(row.values[0]), out_of, before, row.caveat))
+            value = format_value(row.values[0])
+            if row.shared_caveat:
+                value = _("At least %(number)s") % {"number": value}
+            key_figures.append(KeyFigure(label, value, out_of, before, row.caveat))
         return key_figures[:KEY_FIGURES_SHOWN]
 
     def all_figures_chapter(self) -> Chapter | None:

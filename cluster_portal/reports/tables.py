@@ -41,7 +41,7 @@ class ReportRow:
     caveat: str = ""
     # The label below a large number, in the grammatical form that this number needs.
     key_label: str = ""
-    # A caveat that several figures share. The yearly report says it once, at its top.
+    # Why this figure and others may be too low. The yearly report says it once, at its top.
     shared_caveat: str = ""
 
 

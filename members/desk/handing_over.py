@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_email_address
-from cluster_portal.desk.models import Task
+from cluster_portal.desk.models import Snooze, Task
 from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, works_on
 from cluster_portal.desk.steps import Preview, Step
@@ -142,6 +142,8 @@ class HandOver(ColleagueStep):
             sentences.append(_("To open the desk, your successor needs two-factor authentication of their own."))
         if count := self.open_tasks().count():
             sentences.append(_("Your open tasks (%(count)s) pass to your successor.") % {"count": count})
+        if Snooze.objects.filter(person=self.record).exists():
+            sentences.append(_("The to-do items that you have hidden stay hidden from your successor too."))
         if count := _count_valid_invitations(self.record):
             sentences.append(_("The unanswered invitations (%(count)s) stay valid.") % {"count": count})
         address = self.cleaned_data["email"] if self.is_valid() else _("(the address that you enter)")
@@ -163,6 +165,7 @@ class HandOver(ColleagueStep):
         self.record.successor = successor
         self.record.save(update_fields=["successor"])
         self.open_tasks().update(assignee=successor)
+        _copy_snoozes(self.record, successor)
         emails.email_handover(successor, by)
         message = _("Handed over to %(person)s. You keep your access until your successor removes it.")
         return message % {"person": name_and_email(successor)}
@@ -219,6 +222,12 @@ class RemoveAccess(ColleagueStep):
         self.open_tasks().update(assignee=by)
         emails.email_desk_access_removed(person, by)
         return _("No longer works at the desk: %(person)s.") % {"person": person}
+
+
+def _copy_snoozes(predecessor: User, successor: User) -> None:
+    """Hide from the successor what the predecessor has hidden. An item that the successor has hidden stays as it is."""
+    snoozes = Snooze.objects.filter(person=predecessor).values("source", "record", "until", "snoozed_at")
+    Snooze.objects.bulk_create([Snooze(person=successor, **snooze) for snooze in snoozes], ignore_conflicts=True)
 
 
 def _count_valid_invitations(sender: User) -> int:

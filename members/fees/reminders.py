@@ -18,7 +18,7 @@ from members.fees.mail.emails import email_reminder
 from members.fees.mail.recipients import Payer, payers_by_member
 from members.fees.notices import group_fees_by_member, overdue_fees_to_remind_of
 from members.fees.statements.questions import unanswered_credits_by_member
-from members.models import Fee, FeeSettings, UnansweredEntry
+from members.models import Fee, FeeSettings, Member, UnansweredEntry
 from members.models.fees import FeeQuerySet
 
 # After a reminder, a member has this long to pay before the desk suggests another.
@@ -51,9 +51,13 @@ class Debtor:
         return bool(self.payer.recipients) and not self.is_reminded_today
 
     @property
+    def has_left(self) -> bool:
+        return self.payer.member.status == Member.Status.FORMER
+
+    @property
     def is_reminder_suggested(self) -> bool:
-        """Return whether the member can be reminded, has no credit in question, and was not reminded lately."""
-        if self.unanswered:
+        """Return whether it is still a member, can be reminded, has no credit in question and no recent reminder."""
+        if self.has_left or self.unanswered:
             return False
         if self.reminded_at and self.reminded_at > timezone.now() - PAUSE_AFTER_REMINDER:
             return False
@@ -61,17 +65,18 @@ class Debtor:
 
 
 def fees_not_reminded_lately() -> FeeQuerySet:
-    return _without_reminded_members(overdue_fees_to_remind_of())
+    """Return the overdue fees for which the desk proposes a reminder. Former members are reminded only by choice."""
+    return _without_reminded_or_former_members(overdue_fees_to_remind_of())
 
 
-def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
+def _without_reminded_or_former_members(fees: FeeQuerySet) -> FeeQuerySet:
     reminded = Fee.objects.unpaid().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
-    return fees.exclude(member__in=reminded.values("member"))
+    return fees.exclude(member__in=reminded.values("member")).exclude(member__status=Member.Status.FORMER)
 
 
 def sums_to_remind_of() -> list[Decimal]:
     """Return for each member what is left of `fees_in_reminders(fees_not_reminded_lately())`, with a plainer query."""
-    fees = _without_reminded_members(sent_fees_and_debts().not_deferred())
+    fees = _without_reminded_or_former_members(sent_fees_and_debts().not_deferred())
     members = fees.values("member").annotate(first_due_on=Min("due_on"))
     sums = members.annotate(owed=Sum(F("amount") - F("paid"))).filter(first_due_on__lt=timezone.localdate())
     return [member["owed"] for member in sums]

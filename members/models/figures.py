@@ -1,11 +1,13 @@
 """The figures that members give about themselves for each year."""
 
+from datetime import timedelta
 from decimal import Decimal
 
 import pghistory
 import pgtrigger
 from django.db import models
 from django.db.models import UniqueConstraint
+from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.money import EuroField
@@ -31,10 +33,11 @@ Figure = int | Decimal | None
 class YearlyFigures(models.Model):
     """A member's figures for one year. Only that member and the desk may see them.
 
-    A row that has not been answered is an open request.
+    A row that has not been answered is a request.
     """
 
     FIELDS = ("employees", "turnover", "exports", "research")
+    REQUEST_LASTS = timedelta(days=365)
 
     member = models.ForeignKey(Member, models.PROTECT, related_name="yearly_figures", verbose_name=_("member"))
     year = models.PositiveSmallIntegerField(_("year"))
@@ -54,6 +57,18 @@ class YearlyFigures(models.Model):
 
     def __str__(self) -> str:
         return f"{self.member}, {self.year}"
+
+    @property
+    def is_open_request(self) -> bool:
+        """Return whether the member is still asked for these figures, although it can give them later too.
+
+        A request ends a year after its last email. If no email could be sent, it ends with the following year.
+        """
+        if self.answered_at:
+            return False
+        if self.asked_at:
+            return self.asked_at > timezone.now() - self.REQUEST_LASTS
+        return self.year >= timezone.localdate().year - 1
 
     @property
     def known(self) -> dict[str, int | Decimal]:

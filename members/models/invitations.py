@@ -366,11 +366,13 @@ class MemberInvitation(ForMember, Invitation):
 
     @property
     def year_of_asked_figures(self) -> int | None:
-        """Return the year whose figures the invited contact person is asked for, unless they have been given."""
+        """Return the year whose figures the invited contact person was last asked for, if that request is open."""
         if not self.is_to_contact:
             return None
-        asked = self.organisation.yearly_figures.filter(asked_at__isnull=False, answered_at=None)
-        return asked.order_by("-asked_at").values_list("year", flat=True).first()
+        latest = self.organisation.yearly_figures.exclude(asked_at=None).order_by("-asked_at").first()
+        if latest and latest.is_open_request:
+            return latest.year
+        return None
 
     @property
     def urgent_url(self) -> str:

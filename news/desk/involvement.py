@@ -4,7 +4,7 @@ from datetime import datetime
 from itertools import groupby
 from operator import attrgetter
 
-from django.db.models import Case, Count, DateTimeField, Exists, F, OuterRef, Q, QuerySet, When
+from django.db.models import Case, DateTimeField, Exists, F, OuterRef, QuerySet, When
 from django.db.models.functions import Cast
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -16,7 +16,7 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.timeline import Entry
 from members.desk.involvement import Activity, Turnout
 from members.models import Member
-from news.events.reports import head_count_caveat
+from news.events.reports import attendance_caveat, held_events
 from news.models import CallAnswer, CallPartner, Post, Registration
 
 
@@ -31,18 +31,6 @@ def _dated_attendances() -> QuerySet:
     return Registration.objects.filter(attended=True, post__in=Post.objects.held()).annotate(at=F("post__starts_at"))
 
 
-def _held_events() -> QuerySet:
-    """Return the events that were held, each with the number of people who are `marked` as present."""
-    return Post.objects.held().annotate(marked=Count("registrations", filter=Q(registrations__attended=True)))
-
-
-def _attendance_caveat(year: int) -> str:
-    """Return a warning if more people were counted than named at one of the year's events, or else ""."""
-    if _held_events().filter(starts_at__year=year, head_count__gt=F("marked")).exists():
-        return head_count_caveat()
-    return ""
-
-
 def _count_attended_events(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of those for which that is known.
 
@@ -50,7 +38,7 @@ def _count_attended_events(member: Member, entries: list[Entry], since: datetime
     """
     present = member.registrations.listed().filter(attended=True, post=OuterRef("pk"))
     events = []
-    for start, came, marked, head_count in _held_events().values_list(
+    for start, came, marked, head_count in held_events().values_list(
         "starts_at", Exists(present), "marked", "head_count"
     ):
         if came or marked >= (head_count or 1):
@@ -146,7 +134,7 @@ ACTIVITIES = [
         signs=_dated_registrations,
         relation="registrations",
         contributions=_dated_attendances,
-        caveat=_attendance_caveat,
+        caveat=attendance_caveat,
         turnout=_count_attended_events,
         entries=_event_entries,
     ),

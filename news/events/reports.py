@@ -1,8 +1,10 @@
 """The figures and the chapter about events in the yearly report."""
 
 from collections import defaultdict
+from dataclasses import replace
 from datetime import date
 
+from django.db.models import Count, Q, QuerySet
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -26,29 +28,29 @@ def figures(year: int) -> list[ReportRow]:
 
     There are no rows for the years before the first event, and no participants unless they were marked or counted.
     """
-    events = Post.objects.held().filter(starts_at__year__lte=year).annotate(present=ATTENDANCE)
-    counted = list(events.values_list("pk", "starts_at__year", "present"))
+    events = held_events().filter(starts_at__year__lte=year).annotate(present=ATTENDANCE)
+    counted = list(events.values_list("pk", "starts_at__year", "present", "head_count", "marked", named=True))
     if not counted:
         return []
-    attendance = {pk: present for pk, start_year, present in counted if start_year == year}
-    held = list(attendance)
+    of_year = [event for event in counted if event.starts_at__year == year]
+    held = [event.pk for event in of_year]
     key_label = npgettext("below a number", "Event", "Events", len(held))
     rows = [ReportRow(_("Events"), [len(held)], list_url(Post, id__in=held), is_key=True, key_label=key_label)]
-    participants = sum(attendance.values())
+    participants = sum(event.present for event in of_year)
     if held and not participants:
         return rows
     present = Registration.objects.filter(post__in=held, attended=True)
     # No list has the people of a head count, and it does not tell which members came.
-    are_all_named = present.count() == participants
+    are_all_named = sum(event.marked for event in of_year) == participants
     participants_url = ""
-    caveat = head_count_caveat()
     if are_all_named:
-        caveat = ""
         participants_url = list_url(Registration, post__in=held, attended__exact=1)
     key_label = npgettext("below a number", "Participant in events", "Participants in events", participants)
-    rows.append(
-        ReportRow(_("Participants in events"), [participants], participants_url, is_key=True, key_label=key_label)
-    )
+    row = ReportRow(_("Participants in events"), [participants], participants_url, is_key=True, key_label=key_label)
+    caveat = attendance_caveat(year)
+    if any(_is_unrecorded(event.head_count, event.marked) for event in of_year):
+        row = replace(row, shared_caveat=caveat)
+    rows.append(row)
     members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
     if members or are_all_named:
         url = list_url(Member, id__in=members)
@@ -56,9 +58,23 @@ def figures(year: int) -> list[ReportRow]:
     return rows
 
 
-def head_count_caveat() -> str:
-    """Return the sentence about the numbers of members, which lack those who are only in a head count."""
-    return _("Some events have only a head count, so more members may have taken part than this report says.")
+def held_events() -> QuerySet:
+    """Return the events that were held, each with the number of people who are `marked` as present."""
+    return Post.objects.held().annotate(marked=Count("registrations", filter=Q(registrations__attended=True)))
+
+
+def attendance_caveat(year: int) -> str:
+    """Return why more members may have come to the year's events than are marked as present, or ""."""
+    counts = held_events().filter(starts_at__year=year).values_list("head_count", "marked")
+    if any(_is_unrecorded(head_count, marked) for head_count, marked in counts):
+        return _("Attendance at some events was not recorded, so more may have taken part than this report says.")
+    if any(head_count and head_count > marked for head_count, marked in counts):
+        return _("Some events have only a head count, so more members may have taken part than this report says.")
+    return ""
+
+
+def _is_unrecorded(head_count: int | None, marked: int) -> bool:
+    return head_count is None and not marked
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:

@@ -190,7 +190,7 @@ def _figures_request_items(user: User) -> list[WaitingItem]:
     items = []
     for member in members:
         figures = open_request_or_latest_figures(member)
-        if figures and not figures.answered_at:
+        if figures and figures.is_open_request:
             item = WaitingItem(
                 icon="chart-column",
                 title=_("Enter your %(year)s figures") % {"year": figures.year},

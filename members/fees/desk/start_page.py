@@ -4,7 +4,8 @@ import re
 from datetime import date
 from decimal import Decimal
 
-from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Subquery, Sum, Value
+from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Subquery, Sum, TextField, Value
+from django.db.models.functions import Concat
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
@@ -136,9 +137,10 @@ WAITING = [
         title=_("Collect or waive the fees of former members"),
         records=lambda person: Fee.objects.unpaid().filter(member__status=Member.Status.FORMER),
         page=FEE_PAGE,
-        label="member__name",
+        label=Concat("member__name", Value(" ("), "year", Value(")"), output_field=TextField()),
         row_title=_("Collect or waive the fee of %(name)s"),
-        hint=_("Its membership has ended, and the fee is unpaid"),
+        describe=lambda row: join_with_dots(Fee(**row.details).title, _("Former member")),
+        details={"kind": "kind", "year": "year"},
         icon="euro",
         urgency=Urgency.HOUSEKEEPING,
     ),

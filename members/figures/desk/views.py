@@ -47,8 +47,13 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
         ),
         path("figures/publish/", site.admin_view(publish, part_of=member_admin), name="figures-publish"),
         path(
+            "figures/<int:year>/ask/",
+            site.admin_view(partial(_open_step, "admin:figures-ask"), part_of=member_admin),
+            name="figures-ask-for-year",
+        ),
+        path(
             "figures/<int:year>/correct/",
-            site.admin_view(_open_publishing_step, part_of=member_admin),
+            site.admin_view(partial(_open_step, "admin:figures-publish"), part_of=member_admin),
             name="figures-correct",
         ),
         path("figures/withdraw/", site.admin_view(withdraw, part_of=member_admin), name="figures-withdraw"),
@@ -61,9 +66,9 @@ def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> Http
     return member_admin.run_step(request, step)
 
 
-def _open_publishing_step(request: HttpRequest, year: int) -> HttpResponse:
+def _open_step(url_name: str, request: HttpRequest, year: int) -> HttpResponse:
     """Lead to the step from a to-do item, whose URL cannot have a query."""
-    return redirect(reverse("admin:figures-publish", query={"year": year}))
+    return redirect(reverse(url_name, query={"year": year}))
 
 
 def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:

@@ -49,6 +49,27 @@ def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
     assert f"portaldoctor--seal{Seal.objects.get().value}" in said
 
 
+@pytest.mark.parametrize("waiting", [0, 2])
+def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settings, founders, today, waiting):
+    reader = factories.person(is_staff=True, language="en")
+    other = factories.person(is_staff=True, language="en", desk_areas=["news"])
+    factories.application(factories.person())
+    factories.voting(factories.person(), reader)
+    for _number in range(waiting):
+        factories.submitted(factories.person())
+    seals.make_seal()
+    today(timezone.localdate().replace(day=3))
+    tasks.mail_month()
+    # The first paragraph is the greeting.
+    paragraphs = {mail.to: mail.text.split("\n\n")[1:] for mail in OutgoingMail.objects.filter(topic="month")}
+    assert paragraphs[other.email][0] == "In numbers:"
+    if waiting:
+        assert paragraphs[reader.email][0] == "2 applications need your decision."
+        assert f"{settings.SITE_URL}/admin/applications/application/open/" in paragraphs[reader.email][1]
+    else:
+        assert paragraphs[reader.email] == paragraphs[other.email]
+
+
 def test_a_month_that_nobody_was_told_of_in_time_is_left_out(today):
     factories.person(is_staff=True)
     seals.make_seal()

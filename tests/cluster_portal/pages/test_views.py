@@ -381,6 +381,20 @@ def test_the_page_on_personal_data_names_the_controller_and_the_time_emails_are_
     assert "21 days" in markup(client.get("/en/personal-data/"))
 
 
+@pytest.mark.parametrize(
+    "words",
+    [
+        "so its text, its sender and the members that it was for are kept permanently",
+        "so you may be named without having an account",
+        "They are kept, also after the membership ends, until the member names somebody else",
+        "they are kept until the staff delete them",
+        "Erased data remain in backups",
+    ],
+)
+def test_the_page_on_personal_data_says_what_no_retention_rule_erases(client, db, words):
+    assert words in markup(client.get("/en/personal-data/"))
+
+
 def test_the_frame_to_copy_is_sound_whatever_the_cluster_is_called(client, db):
     Identity.objects.update(name_en='A "B" <script>', name_lt='A "B" <script>', name_genitive_lt='A "B" <script>')
     page = unescape(markup(client.get("/en/embed/")))

@@ -263,6 +263,21 @@ def test_a_head_count_makes_the_members_that_took_part_a_lower_limit_and_is_told
     assert page.context["report"].key_figures[1].before == ""
 
 
+@pytest.mark.parametrize("has_registrations", [False, True])
+def test_an_event_without_ticks_makes_those_who_took_part_a_lower_limit(year, has_registrations):
+    came, unticked = members(2, since=year - 3)
+    event(noon(year, 2), [came])
+    forgotten = event(noon(year, 3), absent=[unticked] * has_registrations)
+    report = yearly_report(year, AnonymousUser())
+    assert sentences(year, "Members")[0].startswith("At least 1 of 2 members")
+    assert [figure.number for figure in report.key_figures] == ["2", "At least 1", "2", "At least 1"]
+    assert report.caveat.count("Attendance at some events was not recorded") == 1
+
+    Post.objects.filter(pk=forgotten.pk).update(cancelled_at=timezone.now())
+    assert sentences(year, "Members")[0].startswith("1 of 2 members (50%)")
+    assert yearly_report(year, AnonymousUser()).caveat == ""
+
+
 def test_a_head_count_includes_those_who_are_ticked_and_a_whole_year_has_no_caveat(year):
     event(noon(year, 2), [None], head_count=30)
     event(noon(year, 3), [None, None], head_count=1)

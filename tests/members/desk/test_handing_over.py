@@ -10,13 +10,14 @@ from django.utils.timezone import localdate, now
 
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import is_lead_coordinator
+from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import open_invitations
 from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
 from members.privacy.erasure import anonymise
-from tests.support import factories
+from tests.support import desk_pages, factories
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -65,6 +66,25 @@ def test_the_successor_gets_the_work_and_removes_the_first_coordinator(superuser
         remove(ona, superuser)
     assert (administrators(), browser(superuser).get("/admin/").status_code) == ({ona}, 403)
     assert OutgoingMail.objects.get(kind="desk_access_removed").to == superuser.email
+
+
+@pytest.mark.parametrize("has_hidden_it_too", [False, True])
+def test_what_was_dismissed_stays_so_for_the_successor_until_it_changes(superuser, has_hidden_it_too):
+    seen, put_off, changed, _shown = (
+        factories.member(name, edited_at=now() - timedelta(days=1008)) for name in ("Alfa", "Beta", "Gama", "Delta")
+    )
+    snooze = reverse("admin:snooze")
+    for member, until in ((seen, ""), (put_off, localdate() + timedelta(days=7)), (changed, "")):
+        browser(superuser).post(snooze, {"source": "members-edited", "record": member.pk, "until": until})
+    if has_hidden_it_too:
+        browser(factories.person(ONA, is_staff=True)).post(snooze, {"source": "members-edited", "record": seen.pk})
+    Member.objects.filter(pk=changed.pk).update(edited_at=now())
+    assert "nebus rodomi ir šiam asmeniui" in markup(browser(superuser).get(reverse("admin:hand-over")))
+
+    ona = hand_over(superuser)
+    remove(ona, superuser)
+    forget_snoozed()
+    assert desk_pages.waits(browser(ona))["members-edited"] == ["Delta", "Gama"]
 
 
 def test_invitations_outlast_several_handovers_and_keep_their_sender(superuser, work):

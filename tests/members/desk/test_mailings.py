@@ -5,17 +5,19 @@ from datetime import timedelta
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
+from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from lxml import html
 
 from cluster_portal.mail import outbox
-from cluster_portal.mail.models import MailFile, OutgoingMail, Subscription
+from cluster_portal.mail.models import Content, MailFile, OutgoingMail, Subscription
 from members.desk.merging import merge_members
 from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, Member, Representative, User
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
 TYPED = {
@@ -248,6 +250,27 @@ def test_files_are_stored_once_and_go_with_the_test_and_with_every_email(desk):
     url = page.replace("send/", f"file/{file.pk}/")
     assert url in desk.get(page).text
     assert "Įstatai".encode() in desk.get(url).getvalue()
+
+
+def test_a_sent_email_says_when_its_files_go_and_later_that_they_have_gone(desk, coordinator, clock):
+    alfa = factories.member("Alfa")
+    owner("a@example.org", alfa)
+    clock.set(2027, 3, 1, hour=12)
+    desk.force_login(coordinator)
+    page = write(desk, [alfa], new_files=[pdf("Darbotvarkė.pdf")])
+    shown = " ".join(markup(send(desk, page)).split())
+    assert "Priedai saugomi iki 2027 m. rugpjūčio 28 d. Kad jie išliktų, pridėkite juos prie nariams skirto" in shown
+    assert "jie ištrinti" not in shown
+
+    clock.move(days=181)
+    OutgoingMail.objects.update(status="sent", sent_at=Now())
+    Content.objects.update(created_at=Now() - timedelta(days=181))
+    outbox.delete_old_email_bodies(timedelta(days=180))
+    desk.force_login(coordinator)
+    shown = markup(desk.get(page))
+    assert "Darbotvarkė.pdf" not in shown
+    assert "Jei šis laiškas turėjo priedų, jie ištrinti" in shown
+    assert "Įkelkite logotipą." in shown
 
 
 def test_files_that_are_too_large_together_are_refused_and_kept_until_one_is_left_out(desk, settings):

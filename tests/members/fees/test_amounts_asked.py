@@ -577,10 +577,14 @@ def charge_by_size():
     FeeClass.objects.create(name_lt="Dideli", amount=1200, from_employees=50)
 
 
-def test_the_application_asks_for_employees_only_if_the_fee_depends_on_them(desk, applicant):
+@pytest.mark.parametrize("is_by_size", [False, True])
+def test_the_application_offers_employees_and_says_if_the_fee_depends_on_them(desk, applicant, is_by_size):
     draft = Application.objects.create(applicant=applicant)
-    assert "employees" not in OrganisationForm(instance=draft).fields
-    charge_by_size()
+    if is_by_size:
+        charge_by_size()
+    hint = str(OrganisationForm(instance=draft).fields["employees"].help_text)
+    assert "bus rodomas jos viešame puslapyje" in hint
+    assert ("Nuo jo priklauso nario mokestis." in hint) == is_by_size
     desk.force_login(applicant)
     url = reverse("applications:section", args=[draft.pk, "organisation"])
     data = {**filled_in(desk.get(url), "name"), "later": "1"}

@@ -370,3 +370,20 @@ def test_four_slight_corrections_do_not_hide_a_late_answer(desk, published):
 def test_the_settings_say_if_a_year_has_totals_only_for_the_report(desk, answers):
     change(answers, employees=None, turnover=None, exports=1000)
     assert "pradžios puslapiui sumų nėra, eksportas" in desk.get(page("texts")).text
+
+
+def test_the_desk_names_the_few_members_whose_pages_lack_their_employees(desk):
+    for _number in range(5):
+        answer(member(employees=30), employees=31)
+    for name in ("Naujokas", "Atėjūnas"):
+        answer(member(name), employees=10)
+    answer(member("Be darbuotojų"), employees=0)
+    for path in (TABLE, PUBLISH):
+        assert "darbuotojų skaičius nenurodytas: Atėjūnas, Naujokas. Paprašykite" in markup(desk.get(path))
+    publish_totals(YEAR)
+    assert published_totals(YEAR) == []
+
+    Member.objects.filter(employees=None).update(employees=10)
+    assert "Paprašykite" not in markup(desk.get(PUBLISH))
+    publish_totals(YEAR)
+    assert [total.value for total in published_totals(YEAR)] == [180]

@@ -12,7 +12,7 @@ from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.tasks import forget_snoozed
 from members.fees.reminders import PAUSE_AFTER_REMINDER, debtors, fees_not_reminded_lately, sums_to_remind_of
 from members.models import Fee, Member, Transfer
-from tests.support import factories
+from tests.support import desk_pages, factories
 from tests.support.fees.factories import fee, fee_settings, notice, payment
 from tests.support.markup import markup
 
@@ -99,6 +99,19 @@ def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     payment(late, "500")
     Member.objects.filter(pk=due.member_id).update(status="former")
     assert [url for url, _line in to_dos(desk)] == [reverse("admin:members_fee_overview", args=[due.pk])]
+
+
+def test_a_former_members_overdue_fees_are_housekeeping_that_names_each_year(desk):
+    expelled = factories.member("Alfa")
+    for fields in ({"year": 2024, "kind": "entry"}, {"year": 2024}, {"year": 2025}):
+        notice(fee(expelled, **fields), due_in=-400)
+    Member.objects.update(status="former")
+    [section] = desk.get("/admin/?show=housekeeping").context["sections"]
+    assert desk_pages.shown(section.items) == [
+        ("Collect or waive the fee of Alfa (2024)", "Entry fee · Former member"),
+        ("Collect or waive the fee of Alfa (2024)", "Membership fee for 2024 · Former member"),
+        ("Collect or waive the fee of Alfa (2025)", "Membership fee for 2025 · Former member"),
+    ]
 
 
 def test_the_start_page_adds_up_what_the_reminders_would_ask_for(desk):

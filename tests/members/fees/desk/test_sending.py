@@ -14,8 +14,8 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import resend
 from cluster_portal.mail.roles import check_unsent_emails
 from members.fees import ledger
-from members.fees.reminders import send_reminders
-from members.models import Fee, FeeSettings, PaymentNotice
+from members.fees.reminders import send_reminders, sums_to_remind_of
+from members.models import Fee, FeeSettings, Member, PaymentNotice
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -205,3 +205,16 @@ def test_the_members_own_page_is_no_link_in_the_preview_of_a_notice(desk, settin
     page = desk.get(NOTICES).text
     assert f"{settings.SITE_URL}/mano-organizacija/alfa/" in page
     assert f'href="{settings.SITE_URL}' not in page
+
+
+def test_a_former_member_is_listed_and_reminded_only_by_choice(desk):
+    active = overdue("Alfa")
+    expelled = overdue("Beta")
+    Member.objects.filter(pk=expelled.member_id).update(status="former")
+    page = desk.get(REMIND)
+    assert [debtor.payer.member.name for debtor, _is_ticked in page.context["rows"]] == ["Alfa", "Beta"]
+    assert ticked(page) == [active.member_id]
+    assert desk.get(f"/admin/fees/?year={YEAR}").context["to_remind"] == 1
+    assert sums_to_remind_of() == [600]
+    desk.post(REMIND, {**filled_in(page), "members": [expelled.member_id]})
+    assert list(waiting()) == ["beta@example.org"]

@@ -4,10 +4,13 @@ from datetime import timedelta
 
 import pytest
 from django.db.models import F
+from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members.models import YearlyFigures, YearlyFiguresEvent
+from members.figures.publishing import publish_totals
+from members.models import MemberInvitation, YearlyFigures, YearlyFiguresEvent
+from tests.support import desk_pages
 from tests.support.figures.factories import ASK, YEAR, answer, inputs, known, member, representative
 from tests.support.markup import markup
 
@@ -113,3 +116,60 @@ def test_the_header_marks_my_organisation_on_its_further_pages(client, alfa):
 def test_an_editor_sees_neither_the_request_nor_the_tab(client, alfa):
     client.force_login(representative(alfa, "editor"))
     assert "rodikli" not in markup(client.get("/mano-organizacija/alfa/"))
+
+
+@pytest.mark.parametrize(
+    ("years_back", "days_since_email", "is_open"),
+    [(1, 364, True), (1, 366, False), (3, 0, True), (3, 800, False), (1, None, True), (2, None, False)],
+)
+def test_an_unanswered_request_ends_but_can_still_be_answered(client, alfa, years_back, days_since_email, is_open):
+    year = YEAR + 1 - years_back
+    asked_at = None if days_since_email is None else timezone.now() - timedelta(days=days_since_email)
+    YearlyFigures.objects.update(year=year, asked_at=asked_at)
+    for path in ("/en/for-members/", "/en/my-organisation/alfa/"):
+        assert (f"Enter your {year} figures" in client.get(path).text) == is_open
+    client.post(FORM, {**inputs(client.get(f"{FORM}?year={year}")), "employees": "12"})
+    assert known(alfa, year) == {"employees": 12}
+
+
+def test_an_invitation_leads_only_to_the_latest_request_and_only_while_it_is_open(alfa):
+    invitation = MemberInvitation(organisation=alfa, is_to_contact=True)
+    YearlyFigures.objects.create(member=alfa, year=YEAR - 1, asked_at=timezone.now() - timedelta(days=300))
+    assert invitation.year_of_asked_figures == YEAR
+    YearlyFigures.objects.filter(year=YEAR).update(answered_at=timezone.now())
+    assert invitation.year_of_asked_figures is None
+    YearlyFigures.objects.update(answered_at=None, asked_at=F("asked_at") - timedelta(days=400))
+    assert invitation.year_of_asked_figures is None
+
+
+def prompted_years(desk) -> list[str]:
+    return desk_pages.waits(desk).get("figures-to-ask", [])
+
+
+def test_a_cluster_that_has_collected_figures_is_prompted_once_a_year_until_it_asks(desk, coordinator, clock):
+    alfa = member("Alfa")
+    representative(alfa)
+    assert prompted_years(desk) == []
+    answer(alfa, year=YEAR - 2, employees=12)
+    assert prompted_years(desk) == [str(YEAR)]
+    desk.post(reverse("admin:snooze"), {"source": "figures-to-ask", "record": YEAR})
+    assert prompted_years(desk) == []
+
+    clock.set(YEAR + 2, 1, 1)
+    desk.force_login(coordinator)
+    [item] = [item for section in desk.get("/admin/").context["sections"] for item in section.items]
+    assert item.title == f"Paprašyti narių {YEAR + 1} m. rodiklių"
+    step = desk.get(item.button_url).url
+    desk.post(step, inputs(desk.get(step)))
+    assert alfa.yearly_figures.get(year=YEAR + 1).is_open_request
+    assert prompted_years(desk) == []
+
+
+@pytest.mark.parametrize(("typed", "is_published", "years"), [(4, False, [str(YEAR)]), (4, True, []), (5, False, [])])
+def test_figures_that_the_staff_type_end_the_prompt_once_complete_or_published(desk, typed, is_published, years):
+    members = [answer(year=YEAR - 1, employees=12).member for _number in range(5)]
+    for one in members[:typed]:
+        answer(one, employees=12)
+    if is_published:
+        publish_totals(YEAR)
+    assert prompted_years(desk) == years
