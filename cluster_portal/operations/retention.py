@@ -51,7 +51,7 @@ class Rule:
 RULES = {
     "email-texts": Rule(
         name="email-texts",
-        title=_("Texts and attachments of emails"),
+        title=_("Texts and attachments of emails, except the texts of letters to members"),
         effect=_("A line stays: to whom, when and about what. Failed emails and drafts stay whole until dealt with."),
         days=settings.MAIL_KEEP_DAYS,
         least=min(30, settings.MAIL_KEEP_DAYS),

@@ -101,9 +101,12 @@ class FigureComparison:
 
     def _caveat(self, row: ReportRow) -> str:
         """Return the words that say what this year's figure and the last one's lack."""
-        caveats = [row.caveat]
-        if earlier := self.earlier.get(row.label):
-            caveats.append(earlier.caveat)
+        caveats = []
+        for year, figure in ((self.year, row), (self.year - 1, self.earlier.get(row.label))):
+            if figure:
+                caveats.append(figure.caveat)
+            if figure and figure.shared_caveat:
+                caveats.append(_("In %(year)s there may have been more.") % {"year": year})
         return " ".join(filter(None, caveats))
 
     def shared_caveats(self) -> list[str]:
@@ -128,10 +131,8 @@ class FigureComparison:
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
             label = row.key_label or row.label
             out_of = _format_out_of_total(row)
-            value = format_value(row.values[0])
-            if row.shared_caveat:
-                value = _("At least %(number)s") % {"number": value}
-            key_figures.append(KeyFigure(label, value, out_of, before, row.caveat))
+            at_least = _("At least") if row.shared_caveat else ""
+            key_figures.append(KeyFigure(label, format_value(row.values[0]), out_of, before, row.caveat, at_least))
         return key_figures[:KEY_FIGURES_SHOWN]
 
     def all_figures_chapter(self) -> Chapter | None:

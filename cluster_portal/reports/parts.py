@@ -156,6 +156,8 @@ class KeyFigure:
     out_of: str
     before: str
     caveat: str = ""
+    # These words stand before a number that is known to be too low.
+    at_least: str = ""
 
 
 @dataclass(frozen=True)

@@ -220,6 +220,8 @@ class RemoveAccess(ColleagueStep):
         # The invitations of those who have already left rested on this person's rights.
         person.predecessors.update(successor=by)
         self.open_tasks().update(assignee=by)
+        if person.successor == by:
+            _copy_snoozes(person, by)
         emails.email_desk_access_removed(person, by)
         return _("No longer works at the desk: %(person)s.") % {"person": person}
 

@@ -35,27 +35,32 @@ def members_hiding_each_other(name: str, members: set[int], stating_employees: C
     return members_keeping_figure_private(name, members, stating_employees) or members
 
 
-def members_exposed_by_subtraction(total: Total, stating_employees: Collection[int]) -> set[int]:
-    """Return the contributors that keep this figure private, if they are too few to hide each other among the rest."""
-    private = members_keeping_figure_private(total.name, total.contributing_member_pks, stating_employees)
-    if len(private) < FEWEST_ANSWERS <= len(total.contributing_member_pks):
-        return private
-    return set()
-
-
 def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     """Return why the total would give a member's figure away, or "" if it may leave the desk.
 
     Zeros hide nothing: if three members are known not to export, the total is the exports of the fourth.
     """
-    if len(total.contributing_member_pks) < FEWEST_ANSWERS:
+    contributors = {member_pk for member_pk, value in total.values.items() if value}
+    if len(contributors) < FEWEST_ANSWERS:
         return _("It needs four answers above zero.")
-    if members_exposed_by_subtraction(total, stating_employees):
-        return _("It needs answers from four members that do not state this number on their public page.")
-    hiding = members_hiding_each_other(total.name, total.contributing_member_pks, stating_employees)
+    hiding = members_hiding_each_other(total.name, contributors, stating_employees)
+    if len(hiding) < FEWEST_ANSWERS:
+        return _describe_exposed_members(hiding)
     if not _is_largest_value_concealed(_values_largest_first(total, hiding)):
         return _("One or two members now make up nearly the whole sum, which would give their figures away.")
     return ""
+
+
+def _describe_exposed_members(member_pks: set[int]) -> str:
+    """Name, for the desk, the few members that keep their employees private, and say what to do about them."""
+    members = Member.objects.filter(pk__in=member_pks)
+    message = _("It would give away the answers of these members, whose pages state no number of employees: %(names)s.")
+    sentences = [message % {"names": ", ".join(member.name for member in members)}]
+    if any(member.status == Member.Status.ACTIVE for member in members):
+        sentences.append(_("Ask them to add it there."))
+    if any(member.status != Member.Status.ACTIVE for member in members):
+        sentences.append(_("A former or suspended member has no public page, so clear its number in the table."))
+    return " ".join(sentences)
 
 
 def exposes_late_answer(total: Total, previous: PublishedTotal, stating_employees: Collection[int]) -> bool:

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 
 from django.db import transaction
 from django.utils import timezone
-from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.identity.models import Identity
@@ -75,7 +74,7 @@ def review_totals(year: int) -> list[TotalReview]:
             continue
         total = current.get(name, Total(name, {}))
         checksums = checksums_by_member(year, name, total.values)
-        why_withheld = _describe_withholding(total, stating_employees)
+        why_withheld = disclosure.why_withheld(total, stating_employees)
         draft = None
         if not why_withheld:
             draft = PublishedTotal(
@@ -105,18 +104,6 @@ def review_totals(year: int) -> list[TotalReview]:
             )
         )
     return reviews
-
-
-def _describe_withholding(total: Total, stating_employees: Collection[int]) -> str:
-    """Say why the total may not leave the desk and whom to ask, or return "" if it may."""
-    exposed = disclosure.members_exposed_by_subtraction(total, stating_employees)
-    if not exposed:
-        return disclosure.why_withheld(total, stating_employees)
-    message = _(
-        "It would give away the answers of the members whose page states no number of employees: %(members)s."
-        " Ask them to add it there."
-    )
-    return message % {"members": ", ".join(member.name for member in Member.objects.filter(pk__in=exposed))}
 
 
 def preview_published_totals(year: int) -> list[PublishedTotal]:

@@ -31,11 +31,6 @@ class Total:
         return len(self.values)
 
     @property
-    def contributing_member_pks(self) -> set[int]:
-        """Return the primary keys of the members whose answers are above zero."""
-        return {member_pk for member_pk, value in self.values.items() if value}
-
-    @property
     def label(self) -> str:
         return figure_label(self.name)
 

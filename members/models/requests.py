@@ -185,7 +185,8 @@ class ConfirmationQuerySet(models.QuerySet):
         return self.left_alone().filter(times_asked=YearlyConfirmation.ASKED_MOST)
 
     def ignored_for_a_year(self) -> Self:
-        """Return the unanswered requests whose first email went a year ago, judging by the time of their last one."""
+        """Return the unanswered requests that began at least a year ago."""
+        # Only the time of the last reminder is stored.
         time_of_reminders = (YearlyConfirmation.ASKED_MOST - 1) * YearlyConfirmation.TIME_TO_ANSWER
         return self.open().filter(asked_at__lte=timezone.now() - CONFIRMATION_LASTS + time_of_reminders)
 

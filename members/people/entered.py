@@ -60,7 +60,7 @@ class EnteredPerson:
             raise ValidationError(obstacle)
 
     def get_or_create_account(self, language: str = settings.LANGUAGE_CODE) -> User:
-        """Return the account unchanged, or create one in `language` that only the mailbox's reader can log in to."""
+        """Return the existing account unchanged, or create one that has this language and no password."""
         if self.account:
             return self.account
         name, job_title = split_job_title(self.name)

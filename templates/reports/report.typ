@@ -43,7 +43,11 @@
   stroke: (x, _) => if x > 0 { (left: hairline) },
   ..figures.map(figure => {
     set par(spacing: 7pt, leading: 0.45em)
-    par(text(size: 26pt, weight: 600, fill: primary, figure.number) + text(size: 11pt, fill: muted, " " + figure.out_of))
+    par({
+      if figure.at_least != "" { text(size: 11pt, fill: muted, figure.at_least + " ") }
+      text(size: 26pt, weight: 600, fill: primary, figure.number)
+      text(size: 11pt, fill: muted, " " + box(figure.out_of))
+    })
     par(text(size: 9.5pt, figure.label))
     if figure.before != "" { par(small(figure.before)) }
     if figure.caveat != "" { par(small(figure.caveat)) }

@@ -69,11 +69,12 @@ class RemindMembers(YearStep):
         return debtor.is_reminder_suggested
 
     def extra_context(self) -> dict[str, object]:
-        """Give the template the gaps between statements, the rows of members, and the first email as a sample."""
+        """Give the template the gaps between statements, the rows of members, and one email as a sample."""
         reachable = [debtor for debtor in self.overdue_debtors if debtor.can_be_reminded]
         preview = MailPreview()
         if reachable:
-            email_reminder(reachable[0].payer, reachable[0].fees, self.record, put=preview)
+            sample = next(filter(self._is_ticked, reachable), reachable[0])
+            email_reminder(sample.payer, sample.fees, self.record, put=preview)
         return {
             "gaps": gap_warnings(self.record),
             "rows": [(debtor, self._is_ticked(debtor)) for debtor in self.overdue_debtors],

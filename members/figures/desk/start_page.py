@@ -29,7 +29,10 @@ def _identity_if_last_year_is_unasked() -> QuerySet[Identity]:
 
 
 def _identity_if_figures_are_due() -> QuerySet[Identity]:
-    """Return that row with last `year`, unless the staff have typed all its figures or published its totals."""
+    """Return the cluster's row, annotated with last year as `year`, if the members should be asked for its figures.
+
+    They need not be once the staff have typed all the figures themselves, or have published totals.
+    """
     year = timezone.localdate().year - 1
     answered = YearlyFigures.objects.filter(year=year, answered_at__isnull=False)
     missing = members_at_year_end(year).filter(status=Member.Status.ACTIVE).exclude(pk__in=answered.values("member"))
@@ -50,7 +53,7 @@ WAITING = [
         label="year",
         moment="since",
         row_title=_("Ask the members for their %(name)s figures"),
-        describe=lambda row: gettext("If their accounts are not closed yet, put this off under “Later”"),
+        describe=lambda row: gettext("If their annual reports are not ready yet, put this off under “Later”"),
         icon="chart-column",
         button=pgettext_lazy("to do", "Ask…"),
     ),

@@ -62,7 +62,7 @@ def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settin
     tasks.mail_month()
     # The first paragraph is the greeting.
     paragraphs = {mail.to: mail.text.split("\n\n")[1:] for mail in OutgoingMail.objects.filter(topic="month")}
-    assert paragraphs[other.email][0] == "In numbers:"
+    assert paragraphs[other.email][0] == "Last month in numbers:"
     if waiting:
         assert paragraphs[reader.email][0] == "2 applications need your decision."
         assert f"{settings.SITE_URL}/admin/applications/application/open/" in paragraphs[reader.email][1]

@@ -386,7 +386,7 @@ def test_the_page_on_personal_data_names_the_controller_and_the_time_emails_are_
     [
         "so its text, its sender and the members that it was for are kept permanently",
         "so you may be named without having an account",
-        "They are kept, also after the membership ends, until the member names somebody else",
+        "They are kept, also after the membership ends, until they are replaced",
         "they are kept until the staff delete them",
         "Erased data remain in backups",
     ],

@@ -270,7 +270,13 @@ def test_an_event_without_ticks_makes_those_who_took_part_a_lower_limit(year, ha
     forgotten = event(noon(year, 3), absent=[unticked] * has_registrations)
     report = yearly_report(year, AnonymousUser())
     assert sentences(year, "Members")[0].startswith("At least 1 of 2 members")
-    assert [figure.number for figure in report.key_figures] == ["2", "At least 1", "2", "At least 1"]
+    assert [figure.at_least for figure in report.key_figures] == ["", "At least", "", "At least"]
+    [comparison] = report.chapters[-1].parts
+    assert [row.label for row in comparison.rows if row.caveat == f"In {year} there may have been more."] == [
+        "Members that took part in something",
+        "Participants in events",
+        "Members that took part in events",
+    ]
     assert report.caveat.count("Attendance at some events was not recorded") == 1
 
     Post.objects.filter(pk=forgotten.pk).update(cancelled_at=timezone.now())

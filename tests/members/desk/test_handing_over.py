@@ -70,7 +70,7 @@ def test_the_successor_gets_the_work_and_removes_the_first_coordinator(superuser
 
 @pytest.mark.parametrize("has_hidden_it_too", [False, True])
 def test_what_was_dismissed_stays_so_for_the_successor_until_it_changes(superuser, has_hidden_it_too):
-    seen, put_off, changed, _shown = (
+    seen, put_off, changed, seen_later = (
         factories.member(name, edited_at=now() - timedelta(days=1008)) for name in ("Alfa", "Beta", "Gama", "Delta")
     )
     snooze = reverse("admin:snooze")
@@ -82,9 +82,11 @@ def test_what_was_dismissed_stays_so_for_the_successor_until_it_changes(superuse
     assert "nebus rodomi ir šiam asmeniui" in markup(browser(superuser).get(reverse("admin:hand-over")))
 
     ona = hand_over(superuser)
+    assert desk_pages.waits(browser(ona))["members-edited"] == ["Delta", "Gama"]
+    browser(superuser).post(snooze, {"source": "members-edited", "record": seen_later.pk})
     remove(ona, superuser)
     forget_snoozed()
-    assert desk_pages.waits(browser(ona))["members-edited"] == ["Delta", "Gama"]
+    assert desk_pages.waits(browser(ona))["members-edited"] == ["Gama"]
 
 
 def test_invitations_outlast_several_handovers_and_keep_their_sender(superuser, work):

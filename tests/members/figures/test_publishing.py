@@ -372,6 +372,17 @@ def test_the_settings_say_if_a_year_has_totals_only_for_the_report(desk, answers
     assert "pradžios puslapiui sumų nėra, eksportas" in desk.get(page("texts")).text
 
 
+def test_the_desk_does_not_send_her_to_the_page_of_a_member_that_has_none(desk):
+    for _number in range(4):
+        answer(member(employees=30), employees=30)
+    gone = answer(member("Išėjęs", status="suspended"), employees=10)
+    shown = markup(desk.get(PUBLISH))
+    assert "nenurodo darbuotojų skaičiaus: Išėjęs. Buvęs ar sustabdytos narystės narys" in shown
+    change([gone], employees=None)
+    publish_totals(YEAR)
+    assert [total.value for total in published_totals(YEAR)] == [120]
+
+
 def test_the_desk_names_the_few_members_whose_pages_lack_their_employees(desk):
     for _number in range(5):
         answer(member(employees=30), employees=31)
@@ -379,7 +390,7 @@ def test_the_desk_names_the_few_members_whose_pages_lack_their_employees(desk):
         answer(member(name), employees=10)
     answer(member("Be darbuotojų"), employees=0)
     for path in (TABLE, PUBLISH):
-        assert "darbuotojų skaičius nenurodytas: Atėjūnas, Naujokas. Paprašykite" in markup(desk.get(path))
+        assert "nenurodo darbuotojų skaičiaus: Atėjūnas, Naujokas. Paprašykite" in markup(desk.get(path))
     publish_totals(YEAR)
     assert published_totals(YEAR) == []
 

@@ -207,14 +207,22 @@ def test_the_members_own_page_is_no_link_in_the_preview_of_a_notice(desk, settin
     assert f'href="{settings.SITE_URL}' not in page
 
 
+def test_the_notices_page_marks_a_former_member_whose_fee_stays_owed(desk):
+    unsent("Alfa")
+    Member.objects.filter(pk=unsent("Beta").member_id).update(status="former")
+    rows = html.fromstring(desk.get(NOTICES).text).xpath("//tbody/tr")
+    assert ["Buvęs narys" in row.text_content() for row in rows] == [False, True]
+
+
 def test_a_former_member_is_listed_and_reminded_only_by_choice(desk):
-    active = overdue("Alfa")
-    expelled = overdue("Beta")
+    expelled = overdue("Alfa")
+    active = overdue("Beta")
     Member.objects.filter(pk=expelled.member_id).update(status="former")
     page = desk.get(REMIND)
     assert [debtor.payer.member.name for debtor, _is_ticked in page.context["rows"]] == ["Alfa", "Beta"]
     assert ticked(page) == [active.member_id]
+    assert [recipient.email for recipient in page.context["letters"][0].recipients] == ["beta@example.org"]
     assert desk.get(f"/admin/fees/?year={YEAR}").context["to_remind"] == 1
     assert sums_to_remind_of() == [600]
     desk.post(REMIND, {**filled_in(page), "members": [expelled.member_id]})
-    assert list(waiting()) == ["beta@example.org"]
+    assert list(waiting()) == ["alfa@example.org"]
