@@ -583,7 +583,7 @@ def test_the_application_offers_employees_and_says_if_the_fee_depends_on_them(de
     if is_by_size:
         charge_by_size()
     hint = str(OrganisationForm(instance=draft).fields["employees"].help_text)
-    assert "bus rodomas jos viešame puslapyje" in hint
+    assert "rodomas viešame nario puslapyje" in hint
     assert ("Nuo jo priklauso nario mokestis." in hint) == is_by_size
     desk.force_login(applicant)
     url = reverse("applications:section", args=[draft.pk, "organisation"])
