@@ -103,9 +103,10 @@ class FigureComparison:
         """Return the words that say what this year's figure and the last one's lack."""
         caveats = []
         for year, figure in ((self.year, row), (self.year - 1, self.earlier.get(row.label))):
-            if figure:
-                caveats.append(figure.caveat)
-            if figure and figure.shared_caveat:
+            if figure is None:
+                continue
+            caveats.append(figure.caveat)
+            if figure.shared_caveat:
                 caveats.append(_("In %(year)s there may have been more.") % {"year": year})
         return " ".join(filter(None, caveats))
 

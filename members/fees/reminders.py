@@ -56,7 +56,7 @@ class Debtor:
 
     @property
     def is_reminder_suggested(self) -> bool:
-        """Return whether it is still a member, can be reminded, has no credit in question and no recent reminder."""
+        """Return whether the page of reminders ticks this debtor in advance."""
         if self.has_left or self.unanswered:
             return False
         if self.reminded_at and self.reminded_at > timezone.now() - PAUSE_AFTER_REMINDER:

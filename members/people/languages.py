@@ -34,9 +34,11 @@ def language_for_signing_up(address: str) -> str:
 
     Whoever signs up on a page that is not in the default language has chosen it, and keeps it.
     """
+    if current_language() != settings.LANGUAGE_CODE:
+        return current_language()
     invitations = MemberInvitation.objects.filter(email__iexact=address, revoked_at=None)
     is_listed = Q(contact_email__iexact=address) | Q(email__iexact=address) | Q(billing__email__iexact=address)
     member = Member.objects.public().filter(is_listed | Q(pk__in=invitations.values("organisation"))).first()
-    if member and current_language() == settings.LANGUAGE_CODE:
+    if member:
         return member.language
-    return current_language()
+    return settings.LANGUAGE_CODE
