@@ -6,12 +6,13 @@ import zlib
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from itertools import islice
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from django.core.exceptions import ValidationError
 from PIL import Image, ImageCms
 
-from cluster_portal.base.uploads import pictures, sandbox
+from cluster_portal.base.uploads import pictures, reencoding, sandbox
 from cluster_portal.base.uploads.reencoding import SRGB, open_and_orient_picture, read_picture, reencode_picture
 from tests.support.malformed_files import png, png_of
 from tests.support.paths import CASES
@@ -183,6 +184,15 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
         (encoded(Image.new("RGB", (9248, 6936)), "JPEG", progressive=True, subsampling=0), 0, (4624, 3468)),
     ):
         assert Image.open(io.BytesIO(pictures.reencode_in_sandbox(content, MEGABYTE, side))).size == size
+
+
+@pytest.mark.parametrize(("quality", "decoded"), [(82, (100, 100)), (0, (200, 200))], ids=["photograph", "logo"])
+def test_a_jpeg_is_decoded_no_larger_than_needed(monkeypatch, quality, decoded):
+    spy = Mock(wraps=reencoding._to_srgb_without_metadata)
+    monkeypatch.setattr(reencoding, "_to_srgb_without_metadata", spy)
+    result = reencode_picture(encoded(Image.new("RGB", (400, 400), "green"), "JPEG"), 100, MEGABYTE, quality)
+    assert spy.call_args.args[0].size == decoded
+    assert Image.open(io.BytesIO(result)).size == (100, 100)
 
 
 def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
