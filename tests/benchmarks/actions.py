@@ -1,29 +1,37 @@
 """Time the actions that people wait for: `python -m tests.benchmarks.actions MEMBERS VOTERS`.
 
 It prints their milliseconds as JSON. The written vote is held among VOTERS members, and all else among MEMBERS.
+This file is also run in the previous release, so it may use only what that release has.
 """
 
 import json
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from itertools import islice, product
 from time import perf_counter
 from uuid import uuid4
 
 import django
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.test import Client, override_settings
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
+from PIL import Image, ImageCms
 
 from tests.benchmarks.prepare import copy, use
 from tests.benchmarks.statement import upload_and_save, year_of_credits
 from tests.support.members.phrases import SHORT_NOUNS
+from tests.support.photographs import photograph
+from tests.support.uploads import encoded
 
 IMPORTED = 30
 OFFERS_OF_EACH = 6
 CREDITS_OF_A_MONTH = 50
+PHOTOGRAPHS = 6
+TWELVE_MEGAPIXELS = (4032, 3024)
 # The real hasher takes up to a second for each person, and only one of them logs in with a password.
 quick_hashing = override_settings(PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"])
 
@@ -152,6 +160,27 @@ def import_members(stopwatch: Stopwatch) -> None:
     assert Member.objects.filter(name__startswith="Dirbtuvė ").count() == IMPORTED
 
 
+@cache
+def phone_photograph(seed: int) -> bytes:
+    """Return a JPEG with a colour profile, as phones write them."""
+    profile = ImageCms.ImageCmsProfile(ImageCms.createProfile("sRGB")).tobytes()
+    with Image.open(photograph(seed, TWELVE_MEGAPIXELS)) as picture:
+        return encoded(picture, "JPEG", quality=92, icc_profile=profile)
+
+
+@quick_hashing
+def upload_photographs(stopwatch: Stopwatch) -> None:
+    from tests.support import factories
+
+    member = factories.member("Fotografų dirbtuvė")
+    editor = factories.person()
+    member.representatives.create(user=editor, role="editor")
+    files = [SimpleUploadedFile(f"{seed}.jpg", phone_photograph(seed)) for seed in range(PHOTOGRAPHS)]
+    page = f"/mano-organizacija/{member.slug}/nuotraukos/"
+    stopwatch.submit("an upload of six photographs", client_of(editor), page, new_photos=files)
+    assert member.photos.count() == PHOTOGRAPHS
+
+
 @quick_hashing
 def open_written_vote(stopwatch: Stopwatch) -> None:
     from tests.benchmarks.activity import create_missing_voters
@@ -164,7 +193,7 @@ def open_written_vote(stopwatch: Stopwatch) -> None:
         opened(coordinator, files=[pdf()])
 
 
-EVERYDAY = (log_in, join, read_statement, import_members)
+EVERYDAY = (log_in, join, read_statement, import_members, upload_photographs)
 
 if __name__ == "__main__":
     django.setup()

@@ -112,20 +112,21 @@ def test_what_a_suite_does_in_the_portal_works(program, arguments, portal):
 def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
     monkeypatch.setattr(actions, "IMPORTED", 2)
     monkeypatch.setattr(actions, "CREDITS_OF_A_MONTH", 10)
+    monkeypatch.setattr(actions, "PHOTOGRAPHS", 1)
     stopwatch = actions.Stopwatch()
     for action in (*actions.EVERYDAY, actions.open_written_vote):
         action(stopwatch)
-    assert len(stopwatch.times) == 9
+    assert len(stopwatch.times) == 10
     assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY}
 
 
 def test_only_a_guarded_time_is_behind_when_it_is_slower_than_in_the_previous_release():
     times = {
-        "ours": {"a log-in": 116, "the first start": 115, "a vote": 200, "a new action": 5},
+        "ours": {"a log-in": 116, "the first start": 115, "a vote": 200},
         "previous": {"a log-in": 100, "the first start": 100, "a vote": 100},
     }
     figures = list(waiting.compare(times.get, "ours", "previous", rounds=1))
-    assert [(figure.ratio, figure.ok) for figure in figures] == [(1.16, False), (1.15, True), (2, True), (None, True)]
+    assert [(figure.ratio, figure.ok) for figure in figures] == [(1.16, False), (1.15, True), (2, True)]
     assert figures[0].reference == f"version {PREVIOUS_VERSION}"
 
 

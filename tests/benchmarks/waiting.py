@@ -12,7 +12,7 @@ from statistics import median
 from uuid import uuid4
 
 from cluster_portal.local_services.folder import ROOT
-from tests.benchmarks import load
+from tests.benchmarks import actions, load
 from tests.benchmarks.actions import Stopwatch
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
@@ -27,6 +27,8 @@ MEMORY = "the demo's memory"
 # As a guard against slowing down, these figures may be at most this share of the previous release's.
 GUARDED = ("the first start", MEMORY, "a log-in", "opening a written vote", "an import's longest SQL statement")
 GOALS = dict.fromkeys(GUARDED, 1.15)
+# This goal is a share of the time of 1.7.0. Against a later release, the figure belongs among the guarded ones.
+GOALS["an upload of six photographs"] = 0.7
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
@@ -39,7 +41,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 def compare(
     measure_once: Callable[[Bench], dict[str, float]], bench: Bench, previous: Bench | None, rounds: int
 ) -> Iterator[Figure]:
-    """Yield the medians of the rounds, in which the two versions take turns. What only ours measures has no goal."""
+    """Yield the medians of the rounds, in which the two versions take turns."""
     ours = []
     theirs = []
     for _round in range(rounds):
@@ -49,7 +51,7 @@ def compare(
     for name in ours[0]:
         value = median(one[name] for one in ours)
         unit = "MB" if name == MEMORY else "ms"
-        if theirs and name in theirs[0]:
+        if theirs:
             reference = median(one[name] for one in theirs)
             yield Figure(name, value, unit, f"version {PREVIOUS_VERSION}", reference, ratio_at_most=GOALS.get(name))
         else:
@@ -65,6 +67,7 @@ def running_previous_release(bench: Bench) -> Iterator[Bench | None]:
         yield None
         return
     checkout = install_commit(commit, bench.folder / "previous")
+    shutil.copy(actions.__file__, checkout / "tests/benchmarks")
     with Bench(bench.effort, root=checkout, python=str(checkout / ".venv/bin/python")) as previous:
         previous.prepare([bench.effort.small, bench.effort.usual])
         yield previous
