@@ -1,33 +1,7 @@
 from copy import deepcopy
-from datetime import datetime, timedelta
 from types import SimpleNamespace
 
 import pytest
-from django.utils import timezone
-
-
-class Clock:
-    """A fake `timezone.now` that the test controls. The database's clock keeps running."""
-
-    def __init__(self, monkeypatch) -> None:
-        self.moment = timezone.now()
-        monkeypatch.setattr("django.utils.timezone.now", lambda: self.moment)
-
-    def set(self, year: int, month: int, day: int, hour: int = 0, minute: int = 0, second: int = 0) -> None:
-        """Set the clock to this local time in Vilnius."""
-        self.moment = timezone.make_aware(
-            datetime(year, month, day, hour, minute, second), timezone.get_default_timezone()
-        )
-
-    def move(self, **by: float) -> None:
-        """Advance the clock by elapsed time, given as `timedelta` arguments."""
-        self.moment += timedelta(**by)
-
-
-@pytest.fixture
-def clock(monkeypatch):
-    """Return a clock that only moves when the test moves it."""
-    return Clock(monkeypatch)
 
 
 @pytest.fixture(scope="module")

@@ -1,10 +1,7 @@
 """Tests that `docs/joining.md` states the defaults that the code has."""
 
-from datetime import date
-
 import pytest
 from django.conf import settings
-from django.utils import timezone
 
 from applications.counting import Majority
 from applications.models import DecisionRule
@@ -45,8 +42,8 @@ def test_the_rule_of_the_founders_vote():
     assert f"“Close the vote” after {TIME_TO_OBJECT_TO_RECORDED.days} days" in text
 
 
-def test_the_rule_of_a_written_vote(monkeypatch):
-    monkeypatch.setattr(timezone, "localdate", lambda: date(2026, 6, 1))
+def test_the_rule_of_a_written_vote(clock):
+    clock.set(2026, 6, 1)
     text = section("Written votes")
     rule = build_rule(QuestionForm.base_fields["majority"].initial, suggest_last_day())
     assert_states_rule(text, rule)

@@ -52,16 +52,6 @@ NASTY = [
 ]
 
 
-@pytest.fixture
-def clock(monkeypatch):
-    """Return a function that sets `timezone.now` to a given moment."""
-
-    def move(moment: datetime) -> None:
-        monkeypatch.setattr(timezone, "now", lambda: moment)
-
-    return move
-
-
 @pytest.fixture(scope="module")
 def decision(cast, module_rows):
     """Create an approved application with votes cast in every way, a recusal and a founder that did not vote."""
@@ -106,7 +96,7 @@ def everything(words) -> str:
 
 def close_at_deadline(application, clock):
     """Move the clock past the deadline and close the ballot as the scheduled task does."""
-    clock(application.ballot.closes_at + timedelta(minutes=1))
+    clock.set_to(application.ballot.closes_at + timedelta(minutes=1))
     return balloting.close_voting(application, None)
 
 
@@ -215,7 +205,7 @@ def test_a_reminder_is_no_extension(application, coordinator, founders, clock):
     close_at_deadline(application, clock)
     assert application.minutes.get().content["course"] == []
     balloting.extend_voting(application, coordinator, 7, "Trūko balsų.")
-    clock(timezone.now() + timedelta(days=1))
+    clock.set_to(timezone.now() + timedelta(days=1))
     balloting.remind_voters(application, coordinator)
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
@@ -436,16 +426,16 @@ def test_a_run_without_blanks_may_be_broken_and_ordinary_words_are_left_alone():
 
 
 def test_the_year_is_that_of_vilnius(applicant, coordinator, founders, clock):
-    clock(datetime(2036, 12, 31, 21, 30, tzinfo=UTC))
+    clock.set_to(datetime(2036, 12, 31, 21, 30, tzinfo=UTC))
     application = factories.voting(applicant, coordinator)
     other = factories.voting(factories.person(), coordinator)
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
-    clock(datetime(2036, 12, 31, 23, 30, tzinfo=UTC))
+    clock.set_to(datetime(2036, 12, 31, 23, 30, tzinfo=UTC))
     for founder in founders[:3]:
         voting.cast_vote(other, founder.voter, "for")
     assert (application.minutes.get().number, other.minutes.get().number) == ("2036-01", "2037-01")
-    clock(datetime(2037, 1, 4, 8, 0, tzinfo=UTC))
+    clock.set_to(datetime(2037, 1, 4, 8, 0, tzinfo=UTC))
     assert require_not_none(admission.admit(application, coordinator).minutes.last()).number == "2036-01"
 
 
@@ -570,7 +560,7 @@ def test_the_links_show_number_size_and_checksum_in_one_query(decided, coordinat
 
 def test_the_minutes_say_when_a_founder_could_not_vote_but_not_why(coordinator, founders, clock):
     # The history has the time at which the module's transaction began.
-    clock(timezone.now() - timedelta(hours=1))
+    clock.set_to(timezone.now() - timedelta(hours=1))
     application = factories.voting(factories.person(), coordinator)
     founder = founders[-1]
     for kind in ("suspend", "return"):

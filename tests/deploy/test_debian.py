@@ -1,7 +1,7 @@
 """Tests of Debian's automatic updates and of what the doctor says about them, with a separate APT configuration."""
 
 import shutil
-from datetime import timedelta
+from datetime import UTC, datetime
 from unittest.mock import Mock
 
 import pytest
@@ -16,7 +16,7 @@ OFF = 'APT::Periodic::Unattended-Upgrade "0";\n'
 
 
 @pytest.fixture(autouse=True)
-def server(tmp_path, monkeypatch):
+def server(tmp_path, clock, monkeypatch):
     parts = tmp_path / "apt.conf.d"
     parts.mkdir()
     (tmp_path / "first.conf").write_text(f'Dir::Etc "{tmp_path}";')
@@ -27,7 +27,7 @@ def server(tmp_path, monkeypatch):
     for name in ("INSTALLERS_FILE", "UPDATER", "LAST_SUCCESS", "RESTART_DUE"):
         monkeypatch.setattr(doctor, name, tmp_path / name)
     doctor.INSTALLERS_FILE.touch()
-    monkeypatch.setattr(doctor, "time", Mock(time=lambda: tmp_path.stat().st_ctime))
+    clock.set_to(datetime.fromtimestamp(tmp_path.stat().st_ctime, UTC))
 
 
 def warning() -> str:
@@ -72,12 +72,11 @@ def test_a_failure_of_apt_is_reported_and_the_next_run_tries_again(monkeypatch, 
     assert doctor.security_updates().state == State.OK
 
 
-def test_the_doctor_tells_of_a_due_restart_and_of_updates_that_do_not_run(monkeypatch):
+def test_the_doctor_tells_of_a_due_restart_and_of_updates_that_do_not_run(clock):
     debian.turn_on_security_updates()
     doctor.RESTART_DUE.touch()
     assert "after a restart" in warning()
-    later = doctor.UPDATER.stat().st_ctime + timedelta(days=15, hours=1).total_seconds()
-    monkeypatch.setattr(doctor, "time", Mock(time=lambda: later))
+    clock.move(days=15, hours=1)
     assert "have not succeeded for 15 days" in warning()
 
 

@@ -1,22 +1,9 @@
 import pytest
 
-from tests.support.news.moments import NOW
-
 
 @pytest.fixture(autouse=True)
 def watched_locks(no_rendering_under_locks):
     """Watch every test of posts, so that a new page or task that renders under a lock is found."""
-
-
-@pytest.fixture
-def clock(monkeypatch):
-    """Stop the clock at `NOW`, and return a function that moves it."""
-
-    def set_to(moment) -> None:
-        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
-
-    set_to(NOW)
-    return set_to
 
 
 @pytest.fixture

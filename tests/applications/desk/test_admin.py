@@ -188,7 +188,7 @@ def test_recording_a_vote_shortly_before_the_end_is_warned_of(desk, clock, appli
     application = factories.voting(applicant, coordinator)
     warning = "Nesutikti lieka mažai laiko"
     assert warning not in desk.get(url(application, "record_votes")).content.decode()
-    clock.moment = application.ballot.closes_at - timedelta(days=1)
+    clock.set_to(application.ballot.closes_at - timedelta(days=1))
     assert warning in desk.get(url(application, "record_votes")).content.decode()
 
 

@@ -41,9 +41,9 @@ def application(clock, applicant, coordinator):
     """Return an application that was approved on 9 December. Today is 4 January."""
     set_terms(papers=False)
     meetings.adopt()
-    clock.moment = end_of_day(date(2025, 12, 9))
+    clock.set_to(end_of_day(date(2025, 12, 9)))
     approved = meetings.decide(factories.submitted(applicant, name="Alfa"), coordinator)
-    clock.moment = end_of_day(date(2026, 1, 4))
+    clock.set_to(end_of_day(date(2026, 1, 4)))
     return approved
 
 

@@ -185,7 +185,7 @@ def test_the_page_says_when_the_vote_can_be_closed(desk, clock, application, coo
     page = reverse("admin:applications_application_overview", args=[application.pk])
     assert "Balsavimas baigsis" in markup(desk.get(page))
     voting.record_votes(application, coordinator, dict.fromkeys(founders, "for"), timezone.localdate(), "Nr. 7")
-    until = timezone.localtime(clock.moment + timedelta(days=2))
+    until = timezone.localtime(timezone.now() + timedelta(days=2))
     assert f"Balsavimą galėsite užbaigti nuo {until:%Y-%m-%d %H:%M}" in markup(desk.get(page))
     assert "applications-decided" not in waits(desk)
     clock.move(days=2.1)

@@ -170,20 +170,19 @@ def test_a_failed_call_can_be_sent_again_although_that_for_another_member_went(c
     assert outbox.resend(calls.filter(status="failed")) == 1
 
 
-def test_calls_expire_at_the_deadline_even_if_the_vote_is_not_counted_yet(coordinator, monkeypatch):
+def test_calls_expire_at_the_deadline_even_if_the_vote_is_not_counted_yet(coordinator, clock):
     member_with_owner()
     factories.member(contact_email="info@alfa.example")
     question = opened(coordinator)
     assert not emails(question, "please_vote").expired()
-    monkeypatch.setattr(timezone, "now", lambda: question.ballot.closes_at + timedelta(hours=1))
+    clock.set_to(question.ballot.closes_at + timedelta(hours=1))
     assert emails(question, "please_vote").expired().count() == 2
 
 
-def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator, monkeypatch):
+def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator, clock):
     member = member_with_owner()
     question = opened(coordinator)
-    later = question.ballot.closes_at + timedelta(days=3)
-    monkeypatch.setattr(timezone, "now", lambda: later)
+    clock.set_to(question.ballot.closes_at + timedelta(days=3))
     mark_database_as_restored(question.ballot.opened_at, is_drill=False)
     call_command("resume", "--yes", "--discard-mail")
     assert tasks.close_due_ballots() == 0
@@ -193,11 +192,10 @@ def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator,
     assert "atsarginės kopijos" in emails(question, "voting_extended").get().content.text
 
 
-def test_a_vote_whose_result_was_lost_can_be_cancelled_before_anybody_is_asked_again(client, coordinator, monkeypatch):
+def test_a_vote_whose_result_was_lost_can_be_cancelled_before_anybody_is_asked_again(client, coordinator, clock):
     member = member_with_owner()
     question = opened(coordinator)
-    later = question.ballot.closes_at + timedelta(days=3)
-    monkeypatch.setattr(timezone, "now", lambda: later)
+    clock.set_to(question.ballot.closes_at + timedelta(days=3))
     mark_database_as_restored(question.ballot.opened_at, is_drill=False)
     client.force_login(coordinator)
     page = client.get(f"/admin/questions/{question.pk}/").text

@@ -7,7 +7,6 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 from django.db import connection
-from django.utils import timezone
 
 from applications import tasks
 from applications.desk import log
@@ -18,6 +17,7 @@ from applications.models.application import end_of_day
 from applications.workflow import balloting, voting
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
+from tests.support.clock import stopped_clock
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("submitted")]
 
@@ -25,8 +25,8 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("submitted")]
 @pytest.fixture(scope="module")
 def submitted(cast, module_rows):
     """Create an application that was submitted on 1 January 2027."""
-    with module_rows(), pytest.MonkeyPatch.context() as patched:
-        patched.setattr(timezone, "now", lambda: datetime(2027, 1, 1, 9, tzinfo=UTC))
+    with module_rows(), stopped_clock() as clock:
+        clock.set(2027, 1, 1, 11)
         return factories.submitted(cast.applicant)
 
 
@@ -230,9 +230,9 @@ def test_those_are_reminded_who_have_not_voted_seven_days_and_one_day_before(clo
 )
 def test_nine_in_the_morning_is_nine_in_vilnius(clock, opened, founders, opening, morning_in_utc):
     opened(*opening)
-    clock.moment = morning_in_utc - timedelta(seconds=1)
+    clock.set_to(morning_in_utc - timedelta(seconds=1))
     assert tasks.remind_voters() == 0
-    clock.moment = morning_in_utc
+    clock.set_to(morning_in_utc)
     assert tasks.remind_voters() == 1
     assert reminders() == sorted(founder.voter.email for founder in founders)
 

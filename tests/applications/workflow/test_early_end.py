@@ -26,6 +26,7 @@ from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
+from tests.support.clock import stopped_clock
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
@@ -37,15 +38,15 @@ OPENING = datetime(2027, 5, 1, 7, tzinfo=UTC)
 @pytest.fixture(scope="module")
 def opened(cast, module_rows):
     """Open a ballot that runs until the end of 15 May, under the default decision rule."""
-    with module_rows(), pytest.MonkeyPatch.context() as patched:
-        patched.setattr(timezone, "now", lambda: OPENING)
+    with module_rows(), stopped_clock() as clock:
+        clock.set_to(OPENING)
         DecisionRule.objects.create()
         return factories.voting(cast.applicant, cast.coordinator, name="Baltijos zona")
 
 
 @pytest.fixture
 def application(clock, opened):
-    clock.moment = OPENING
+    clock.set_to(OPENING)
     return deepcopy(opened)
 
 
@@ -68,13 +69,13 @@ def test_a_decided_ballot_closes_after_a_day(clock, application, founders):
     vote(application, founders, "for for for")
     assert (status(application), application.ballot.closes_early_at) == (Status.VOTING, None)
     ballot = Ballot.objects.get()
-    assert ballot.closes_early_at == clock.moment + timedelta(hours=24)
+    assert ballot.closes_early_at == timezone.now() + timedelta(hours=24)
     clock.move(hours=23.9)
     assert tasks.close_due_ballots() == 0
     clock.move(hours=0.1)
     with pytest.raises(VotingClosed):
         voting.cast_vote(application, founders[4].voter, "against")  # The scheduled task has not run yet.
-    end = clock.moment
+    end = timezone.now()
     clock.move(seconds=50)
     assert tasks.close_due_ballots() == 1
     ballot.refresh_from_db()
@@ -110,15 +111,15 @@ def test_whatever_is_done_in_a_founders_name_leaves_it_the_whole_time(clock, app
     vote(application, founders, "for for for")
     clock.move(hours=23)
     voting.cast_vote(application, founders[3].voter, "for")
-    assert Ballot.objects.get().closes_early_at == clock.moment + timedelta(hours=24)
+    assert Ballot.objects.get().closes_early_at == timezone.now() + timedelta(hours=24)
     clock.move(hours=23)
     voting.record_votes(application, coordinator, {founders[4]: "for"}, date(2027, 5, 2), "Nr. 7")
-    assert Ballot.objects.get().closes_early_at == clock.moment + timedelta(hours=24)
+    assert Ballot.objects.get().closes_early_at == timezone.now() + timedelta(hours=24)
 
 
 def test_an_application_costs_each_person_few_emails(clock, applicant, coordinator, founders):
     """This counts from submission to result. A receipt is sent if somebody else voted or could have voted."""
-    clock.moment = OPENING
+    clock.set_to(OPENING)
     application = factories.application(applicant)
     joining.submit(application, applicant)
     ballot = balloting.open_voting(application, coordinator).ballot
@@ -217,8 +218,8 @@ def appoint(founder, votes_from):
 
 
 def test_a_new_voter_is_called_when_its_wait_is_over_and_once(clock, application, coordinator, founders):
-    person = appoint(founders[0], clock.moment + timedelta(hours=24))
-    other = appoint(founders[1], clock.moment + timedelta(hours=24))
+    person = appoint(founders[0], timezone.now() + timedelta(hours=24))
+    other = appoint(founders[1], timezone.now() + timedelta(hours=24))
     clock.move(hours=2)
     balloting.remind_voters(application, coordinator)
     assert person.email not in mails("ballot_reminder")
@@ -245,7 +246,7 @@ def test_a_founder_whose_call_a_suspension_recalled_is_called_on_its_return(cloc
 
 def test_a_ballot_that_looks_decided_in_a_backup_is_not_counted(clock, application, coordinator, founders):
     vote(application, founders, "for for for")
-    mark_database_as_restored(clock.moment, is_drill=False)
+    mark_database_as_restored(timezone.now(), is_drill=False)
     clock.move(days=2)
     with pytest.raises(Refused, match="prarasta"):
         balloting.close_voting(application, coordinator)
@@ -259,7 +260,7 @@ def test_a_call_to_vote_expires_at_the_deadline(clock, application, founders, na
     OutgoingMail.objects.all().delete()
     email_vote_links(application, name, founders[:1])
     for seconds, expired in [(-1, 0), (1, 1)]:
-        clock.moment = application.ballot.closes_at + timedelta(seconds=seconds)
+        clock.set_to(application.ballot.closes_at + timedelta(seconds=seconds))
         assert OutgoingMail.objects.expired().count() == expired
 
 

@@ -155,7 +155,7 @@ class Walk:
 def test_it_is_somebodys_turn_the_amount_stands_and_a_rejection_stays_hidden(seed, clock, applicant, coordinator):
     meetings.adopt()
     set_terms()
-    clock.moment = end_of_day(date(2025, 12, 1))
+    clock.set_to(end_of_day(date(2025, 12, 1)))
     walk = Walk(seed, clock, applicant, coordinator)
     for _step in range(STEPS):
         walk.take_step()

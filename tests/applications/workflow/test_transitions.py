@@ -132,7 +132,8 @@ def test_a_deadline_that_passes_while_a_verb_is_at_work_breaks_nothing(
     DecisionRule.objects.create()
     founders = [factories.founder() for _ in range(max(voted + 1, 2))]
     application = factories.in_status(status, applicant, coordinator, founders)
-    in_time = clock.moment = end_of_day(attrgetter(last_day)(application)) - timedelta(seconds=1)
+    in_time = end_of_day(attrgetter(last_day)(application)) - timedelta(seconds=1)
+    clock.set_to(in_time)
     for founder in founders[3 - voted :]:
         voting.cast_vote(application, founder.voter, "for")
 

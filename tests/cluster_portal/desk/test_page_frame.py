@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime
 import pytest
 from django.template import Context, Template
 from django.urls import reverse
-from django.utils import timezone, translation
+from django.utils import translation
 from lxml import html
 
 from cluster_portal.base.dates import day_in_words
@@ -64,8 +64,8 @@ def test_the_overview_of_a_missing_record_is_not_found(desk, pk):
         (None, "en", ""),
     ],
 )
-def test_a_day_in_words_has_its_year_unless_that_is_the_current_one(monkeypatch, day, language, words):
-    monkeypatch.setattr(timezone, "now", lambda: datetime(2027, 6, 1, tzinfo=UTC))
+def test_a_day_in_words_has_its_year_unless_that_is_the_current_one(clock, day, language, words):
+    clock.set(2027, 6, 1)
     with translation.override(language):
         assert day_in_words(day).replace("\N{NO-BREAK SPACE}", " ") == words
 

@@ -1,9 +1,8 @@
 """Tests of what a last day at the desk means for a colleague's rights."""
 
-from datetime import date, datetime
+from datetime import date
 
 import pytest
-from django.utils import timezone
 
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead_coordinator, staff_with_access, works_on
 from tests.support import factories
@@ -14,9 +13,8 @@ YESTERDAY = date(2024, 5, 1)
 
 
 @pytest.fixture(autouse=True)
-def just_after_midnight(monkeypatch):
-    moment = datetime(2024, 5, 2, 0, 1, tzinfo=timezone.get_default_timezone())
-    monkeypatch.setattr(timezone, "now", lambda: moment)
+def just_after_midnight(clock):
+    clock.set(2024, 5, 2, 0, 1)
 
 
 @pytest.mark.parametrize(("last_day", "has_access"), [(None, True), (TODAY, True), (YESTERDAY, False)])

@@ -1,6 +1,6 @@
 """Tests of the desk's start page (pending items, their age and snoozing), its search and its navigation."""
 
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -45,11 +45,10 @@ def test_what_waits_is_there_until_it_is_done(desk):
 
 
 @pytest.mark.parametrize(("days", "age"), [(0, "šiandien"), (1, "vakar"), (21, "prieš 21 dieną")])
-def test_a_decision_says_how_long_it_has_waited(desk, monkeypatch, days, age):
-    asked_at = datetime(2027, 5, 4, 12, tzinfo=timezone.get_default_timezone())
-    monkeypatch.setattr("django.utils.timezone.now", lambda: asked_at)
+def test_a_decision_says_how_long_it_has_waited(desk, clock, days, age):
+    clock.set(2027, 5, 4, 12)
     factories.submitted(factories.person(), name="100% <b>")
-    monkeypatch.setattr("django.utils.timezone.now", lambda: asked_at + timedelta(days=days))
+    clock.move(days=days)
     desk.force_login(factories.person(is_staff=True))
     ((title, line),) = shown(items(desk)["decision"])
     assert (title, line.rpartition(" · ")[2]) == ("Peržiūrėti prašymą: 100% <b>", age)
@@ -165,9 +164,8 @@ def test_the_bar_counts_the_applications_that_wait_for_a_decision(desk, coordina
     ("language", "hour", "greeting"),
     [("lt", 11, "Labas rytas"), ("en", 12, "Good afternoon, Rasa"), ("en", 18, "Good evening, Rasa")],
 )
-def test_the_greeting_follows_the_hour_and_has_a_name_only_in_english(client, monkeypatch, language, hour, greeting):
-    moment = datetime(2027, 5, 4, hour, tzinfo=timezone.get_default_timezone())
-    monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+def test_the_greeting_follows_the_hour_and_has_a_name_only_in_english(client, clock, language, hour, greeting):
+    clock.set(2027, 5, 4, hour)
     client.force_login(factories.person(is_staff=True, first_name="Rasa", language=language))
     assert f"<h1>{greeting}</h1>" in markup(client.get("/admin/"))
 

@@ -17,7 +17,7 @@ from news.mail import emails
 from news.tasks import remind_of_calls
 from tests.support import factories
 from tests.support.mail.sink import queued, state
-from tests.support.news.moments import NOW, at
+from tests.support.news.moments import at
 from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
@@ -32,16 +32,7 @@ def no_demo(settings):
 
 
 @pytest.fixture
-def clock_in_may(monkeypatch):
-    def set_to(moment):
-        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
-
-    set_to(NOW)
-    return set_to
-
-
-@pytest.fixture
-def event(clock_in_may):
+def event(in_may):
     return factories.event(online_url="https://meet.example.org/a")
 
 
@@ -170,10 +161,10 @@ def test_an_invitation_that_is_being_sent_during_a_change_is_replaced(sink, even
     assert "Venue: Utena" in message.get_body(["plain"]).get_content()
 
 
-def test_a_closed_call_is_neither_sent_nor_reminded_of(sink, clock_in_may, coordinator):
+def test_a_closed_call_is_neither_sent_nor_reminded_of(sink, in_may, clock, coordinator):
     call = factories.call()
     emails.queue_invitations(call, [Recipient(ONA, "en")], "news")
-    clock_in_may(at(7, 9))
+    clock.set_to(at(7, 9))
     remind_of_calls()
     assert OutgoingMail.objects.count() == 2
     deliver(sink, DEFERRED)

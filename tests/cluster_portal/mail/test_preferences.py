@@ -56,10 +56,10 @@ def test_an_announcement_is_left_in_one_click_without_cookie_or_log_in(announce,
     ]
 
 
-def test_the_address_to_leave_by_is_the_same_whenever_it_is_written(announce, client, monkeypatch):
+def test_the_address_to_leave_by_is_the_same_whenever_it_is_written(announce, client, clock):
     [mail] = announce(("a@example.org", "lt"))
     now = mail.leave_url
-    monkeypatch.setattr("django.core.signing.time.time", lambda: 2_000_000_000.0)
+    clock.move(days=2000)
     assert mail.leave_url == now
     assert client.post(f"{link(mail).rstrip('/')[:-1]}/").status_code == 404
     assert client.post(link(mail), {"List-Unsubscribe": "One-Click"}).status_code == 200

@@ -15,17 +15,7 @@ from tests.support import factories
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def today(monkeypatch):
-    """Return a function that sets the current date."""
-
-    def set_day(day: date) -> None:
-        monkeypatch.setattr(timezone, "localdate", lambda moment=None, zone=None: moment.date() if moment else day)
-
-    return set_day
-
-
-def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
+def test_the_month_is_told_once_in_the_first_days_of_the_next(clock):
     factories.person("lt@example.org", is_staff=True)
     factories.person("en@example.org", is_staff=True, language="en")
     factories.person("closed@example.org", is_staff=True, is_active=False)
@@ -34,12 +24,12 @@ def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
     factories.member(joined_on=date(2027, 3, 1))
     assert Member.objects.count() == 2
 
-    today(date(2027, 3, 3))
+    clock.set(2027, 3, 3)
     tasks.mail_month()
     assert not OutgoingMail.objects.exists()  # Nothing has been sealed yet.
     seals.make_seal()
-    for day in (date(2027, 3, 3), date(2027, 3, 3), date(2027, 3, 7), date(2027, 3, 8)):
-        today(day)
+    for day in (3, 3, 7, 8):
+        clock.set(2027, 3, day)
         tasks.mail_month()
     lithuanian, english = OutgoingMail.objects.order_by("language").filter(topic="month").reverse()
     assert (lithuanian.to, lithuanian.subject) == ("lt@example.org", "Mėnesio ataskaita: 2027 m. vasaris")
@@ -50,7 +40,7 @@ def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
 
 
 @pytest.mark.parametrize("waiting", [0, 2])
-def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settings, founders, today, waiting):
+def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settings, founders, clock, waiting):
     reader = factories.person(is_staff=True, language="en")
     other = factories.person(is_staff=True, language="en", desk_areas=["news"])
     factories.application(factories.person())
@@ -58,7 +48,7 @@ def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settin
     for _number in range(waiting):
         factories.submitted(factories.person())
     seals.make_seal()
-    today(timezone.localdate().replace(day=3))
+    clock.set_to(timezone.localtime().replace(day=3))
     tasks.mail_month()
     # The first paragraph is the greeting.
     paragraphs = {mail.to: mail.text.split("\n\n")[1:] for mail in OutgoingMail.objects.filter(topic="month")}
@@ -70,13 +60,13 @@ def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settin
         assert paragraphs[reader.email] == paragraphs[other.email]
 
 
-def test_a_month_that_nobody_was_told_of_in_time_is_left_out(today):
+def test_a_month_that_nobody_was_told_of_in_time_is_left_out(clock):
     factories.person(is_staff=True)
     seals.make_seal()
-    today(date(2027, 3, 8))
+    clock.set(2027, 3, 8)
     tasks.mail_month()
     assert not OutgoingMail.objects.exists()
-    today(date(2027, 4, 2))
+    clock.set(2027, 4, 2)
     tasks.mail_month()
     assert OutgoingMail.objects.get().key.startswith("month:2027-03:")
 
@@ -90,7 +80,7 @@ def test_a_month_that_nobody_was_told_of_in_time_is_left_out(today):
         (["INSTALLERS_FILE"], ["is not getting", "nediegiami"]),
     ],
 )
-def test_a_due_restart_and_stopped_updates_are_told_in_both_languages(today, tmp_path, monkeypatch, files, expected):
+def test_a_due_restart_and_stopped_updates_are_told_in_both_languages(clock, tmp_path, monkeypatch, files, expected):
     for name in ("INSTALLERS_FILE", "UPDATER", "LAST_SUCCESS", "RESTART_DUE"):
         monkeypatch.setattr(debian, name, tmp_path / name)
     for name in files:
@@ -100,7 +90,7 @@ def test_a_due_restart_and_stopped_updates_are_told_in_both_languages(today, tmp
     factories.person(is_staff=True)
     factories.person(is_staff=True, language="en")
     seals.make_seal()
-    today(date(2027, 3, 3))
+    clock.set(2027, 3, 3)
     tasks.mail_month()
     first, second = OutgoingMail.objects.all()
     texts = " ".join(f"{first.text} {second.text}".split())

@@ -127,25 +127,22 @@ def test_what_is_rolled_back_or_not_yet_committed_leaves_the_generation_alone(al
 
 
 @pytest.mark.parametrize("members_only", [False, True])
-def test_a_planned_post_that_comes_due_makes_another_generation(monkeypatch, members_only):
-    def at(moment) -> None:
-        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
-
+def test_a_planned_post_that_comes_due_makes_another_generation(clock, members_only):
     soon = timezone.now() + timedelta(hours=1)
     Post.objects.create(
         slug="a", title_lt="A", body_lt="A", status="published", members_only=members_only, published_at=soon
     )
     Post.objects.create(slug="b", title_lt="B", body_lt="B", published_at=soon - timedelta(seconds=0.1))
     before = query_generation()
-    at(soon - timedelta(milliseconds=1))
+    clock.set_to(soon - timedelta(milliseconds=1))
     assert query_generation() == before
-    at(soon)
+    clock.set_to(soon)
     assert query_generation() != before
 
 
-def test_an_event_makes_another_generation_when_registration_closes_when_it_starts_and_when_it_ends(monkeypatch):
+def test_an_event_makes_another_generation_when_registration_closes_when_it_starts_and_when_it_ends(clock):
     def at(moment):
-        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+        clock.set_to(moment)
         return query_generation()
 
     event = factories.event(last_day=timezone.localdate() + timedelta(days=5))
@@ -157,13 +154,13 @@ def test_an_event_makes_another_generation_when_registration_closes_when_it_star
     assert seen[0][1] == seen[1][0]
 
 
-def test_a_new_year_makes_another_generation_because_last_years_news_then_shows_its_year(monkeypatch):
+def test_a_new_year_makes_another_generation_because_last_years_news_then_shows_its_year(clock):
     new_year = timezone.make_aware(datetime(2031, 1, 1))
     published_at = new_year - timedelta(days=3)
     Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=published_at)
-    monkeypatch.setattr("django.utils.timezone.now", lambda: new_year - timedelta(milliseconds=1))
+    clock.set_to(new_year - timedelta(milliseconds=1))
     before = query_generation()
-    monkeypatch.setattr("django.utils.timezone.now", lambda: new_year)
+    clock.set_to(new_year)
     assert query_generation() != before
 
 

@@ -189,16 +189,16 @@ def test_a_member_that_leaves_is_gone_from_its_page_and_from_the_list(alfa):
     assert "Alfa" not in text("/nariai/")
 
 
-def test_a_planned_post_appears_by_itself(alfa, monkeypatch):
+def test_a_planned_post_appears_by_itself(alfa, clock):
     # The clock is faked, because on a busy machine the post could become due before the first request.
     due = timezone.now() + timedelta(hours=1)
     Post.objects.create(slug="planas", title_lt="Planas", body_lt="Planas", status="published", published_at=due)
-    monkeypatch.setattr("django.utils.timezone.now", lambda: due - timedelta(milliseconds=1))
+    clock.set_to(due - timedelta(milliseconds=1))
     let_a_second_pass()
     paths = ["/", "/naujienos/", "/en/news/", "/naujienos/atom.xml", "/api/v1/news", "/sitemap.xml"]
     for _round in range(2):
         assert [path for path in paths if "planas" in text(path)] == []
-    monkeypatch.setattr("django.utils.timezone.now", lambda: due)
+    clock.set_to(due)
     let_a_second_pass()
     assert [path for path in paths if "planas" not in text(path)] == []
 
@@ -499,9 +499,9 @@ def test_no_charset_changes_what_an_address_means(alfa, charset):
     assert "Alfa" in text(f"/nariai/?{query}")
 
 
-def test_a_kept_call_closes_with_its_last_day(monkeypatch):
+def test_a_kept_call_closes_with_its_last_day(clock):
     call = factories.call()
     for moment, is_closed in ((call.closes_at - timedelta(milliseconds=1), False), (call.closes_at, True)):
-        monkeypatch.setattr("django.utils.timezone.now", lambda now=moment: now)
+        clock.set_to(moment)
         generation.latest.expire()
         assert ("Partnerių paieška baigėsi" in text("/naujienos/stendas/")) == is_closed

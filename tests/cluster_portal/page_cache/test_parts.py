@@ -1,11 +1,9 @@
 """Tests that a cached part is reused only while it is what the function would return."""
 
-from datetime import timedelta
-
 import pytest
 from django.db import transaction
 from django.http import HttpResponse
-from django.utils import timezone, translation
+from django.utils import translation
 
 from cluster_portal.page_cache.pages import PageCacheMiddleware
 from cluster_portal.page_cache.parts import cached_part
@@ -36,7 +34,7 @@ def during(rf):
     return run
 
 
-def test_a_part_is_made_once_for_its_arguments_language_and_day(during, django_assert_num_queries, monkeypatch):
+def test_a_part_is_made_once_for_its_arguments_language_and_day(during, django_assert_num_queries, clock):
     Area.objects.update(name_lt="Sritis", name_en="Area")
     during(area_names).append("changed by the caller")
     during(area_names).append("changed by the next caller")
@@ -45,8 +43,7 @@ def test_a_part_is_made_once_for_its_arguments_language_and_day(during, django_a
     assert during(lambda: (area_names(2), area_names(count=3))) == (["Sritis"] * 2, ["Sritis"] * 3)
     with translation.override("en"):
         assert during(area_names) == ["Area"]
-    tomorrow = timezone.now() + timedelta(hours=25)
-    monkeypatch.setattr("django.utils.timezone.now", lambda: tomorrow)
+    clock.move(hours=25)
     with django_assert_num_queries(2):
         during(area_names)
 

@@ -28,10 +28,10 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture(autouse=True)
-def year(db, monkeypatch):
+def year(db, clock):
     """Move the clock to June of the second year after the portal was set up, and return that year."""
     year = first_recorded_day().year + 2
-    monkeypatch.setattr("django.utils.timezone.now", lambda: noon(year, 6))
+    clock.set_to(noon(year, 6))
     with translation.override("en"):
         yield year
 
@@ -235,9 +235,9 @@ def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_to
     assert sentences(year - 1, "Members") == []
 
 
-def test_in_january_it_opens_on_the_last_year_if_the_portal_was_in_use_then(client, coordinator, year, monkeypatch):
+def test_in_january_it_opens_on_the_last_year_if_the_portal_was_in_use_then(client, coordinator, year, clock):
     def opened(url: str, now: datetime) -> int:
-        monkeypatch.setattr("django.utils.timezone.now", lambda: now)
+        clock.set_to(now)
         client.force_login(coordinator)
         return client.get(url).context["year"]
 

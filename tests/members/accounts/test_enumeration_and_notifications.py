@@ -1,10 +1,8 @@
 """Tests of what strangers can learn about accounts and which notifications account owners receive."""
 
 import re
-import time
 from datetime import UTC, datetime
 from pathlib import Path
-from types import SimpleNamespace
 
 import allauth
 import polib
@@ -308,13 +306,10 @@ def test_a_password_is_changed_only_with_the_old_one(client, language, start):
 
 
 @BOTH
-def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, language, start, monkeypatch):
+def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, language, start, clock):
+    """The clock stands still, because the 30 seconds of a TOTP code could end between generating and using it."""
     from allauth.mfa.recovery_codes.internal.auth import RecoveryCodes
     from allauth.mfa.totp.internal.auth import format_hotp_value, hotp_value, yield_hotp_counters_from_time
-
-    # Freeze time, because the 30 seconds of a TOTP code could end between generating and using it.
-    now = time.time()
-    monkeypatch.setattr("allauth.mfa.totp.internal.auth.time", SimpleNamespace(time=lambda: now))
 
     def code(secret):
         return format_hotp_value(hotp_value(secret, next(iter(yield_hotp_counters_from_time()))))

@@ -5,7 +5,6 @@ An unknown email address gets a new account. Nobody else can tell whether the ac
 
 import re
 import threading
-import time
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -116,11 +115,10 @@ def test_a_code_that_is_too_old_says_so_and_the_address_stays(client, settings):
 
 
 @pytest.mark.parametrize(("minutes", "action"), [(11, ""), (16, ""), (16, "resend")])
-def test_a_late_code_is_explained_and_leads_on_to_the_same_page(client, monkeypatch, minutes, action):
+def test_a_late_code_is_explained_and_leads_on_to_the_same_page(client, clock, minutes, action):
     wanted = reverse("applications:new")
     client.post(ASK, {"email": NEW, "next": wanted})
-    later = time.time() + minutes * 60
-    monkeypatch.setattr(time, "time", lambda: later)
+    clock.move(minutes=minutes)
     page = client.post(ENTER, {"code": code_for(NEW), "next": wanted, "action": action}, follow=True)
     assert "Kodas nebegalioja" in page.text
     assert page.context["form"]["email"].value() == NEW
@@ -137,13 +135,11 @@ def test_another_code_takes_the_place_of_the_first(client):
 
 
 @pytest.mark.parametrize(("asked_again", "entered", "gets_in"), [(590, 15, True), (700, 590, True), (590, 610, False)])
-def test_another_code_has_its_own_ten_minutes(client, monkeypatch, asked_again, entered, gets_in):
-    start = time.time()
-    monkeypatch.setattr(time, "time", lambda: start)
+def test_another_code_has_its_own_ten_minutes(client, clock, asked_again, entered, gets_in):
     client.post(ASK, {"email": NEW})
-    monkeypatch.setattr(time, "time", lambda: start + asked_again)
+    clock.move(seconds=asked_again)
     client.post(ENTER, {"action": "resend"})
-    monkeypatch.setattr(time, "time", lambda: start + asked_again + entered)
+    clock.move(seconds=entered)
     client.post(ENTER, {"code": code_for(NEW)})
     assert is_in(client) is gets_in
 

@@ -1,8 +1,7 @@
 """Tests that nobody is asked for the wrong amount, and that undoing a step about fees gives back the books."""
 
-from datetime import UTC, date, datetime, timedelta
+from datetime import UTC, date, datetime
 from decimal import Decimal
-from itertools import count
 
 import pytest
 from django.core.management.sql import emit_post_migrate_signal
@@ -57,13 +56,12 @@ def member(desk):
 
 
 @pytest.fixture
-def travel(monkeypatch):
+def travel(clock):
     """Set the clock to 1 December 2024, and return a function that sets another day."""
 
     def set_day(day):
-        ticks = count()
-        morning = datetime(day.year, day.month, day.day, 9, tzinfo=UTC)
-        monkeypatch.setattr(timezone, "now", lambda: morning + timedelta(milliseconds=next(ticks)))
+        # The clock runs, because the steps of one day are ordered by their times.
+        clock.set_to(datetime(day.year, day.month, day.day, 9, tzinfo=UTC), running=True)
 
     set_day(date(2024, 12, 1))
     return set_day
@@ -365,7 +363,6 @@ def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, m
     travel(APRIL)
     end(desk, member, date(2023, 1, 1), "")
     readmit(desk, member, APRIL)
-    member.steps.update(made_at=timezone.now())
     send(*member.fees.all())
     deliver()
     for fee in member.fees.all():

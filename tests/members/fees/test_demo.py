@@ -48,9 +48,8 @@ def create_demo():
 
 
 @pytest.mark.parametrize("moment", ["2026-12-31T21:59", "2026-12-31T22:01", "2028-02-29T12:00", "2027-07-01T03:00"])
-def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figures(moment, monkeypatch):
-    now = datetime.fromisoformat(moment).replace(tzinfo=UTC)
-    monkeypatch.setattr(timezone, "now", lambda: now)
+def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figures(moment, clock):
+    clock.set_to(datetime.fromisoformat(moment).replace(tzinfo=UTC))
     year = timezone.localdate().year
     factories.member("Tikras narys", joined_on=timezone.localdate() - timedelta(days=2000), employees=20)
     members = create_demo()
@@ -63,8 +62,8 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
     assert ledger.balance(members[demo.OVERPAID]) < 0
     assert set(Fee.objects.unpaid().values_list("kind", flat=True)) == set(Fee.Reason)
     assert {fee.state for fee in Fee.objects.filter(year=year - 1)} == {Fee.Standing.PAID, Fee.Standing.WAIVED}
-    assert not Payment.objects.filter(recorded_at__gt=now).exists()
-    assert not PaymentNotice.objects.filter(issued_at__gt=now).exists()
+    assert not Payment.objects.filter(recorded_at__gt=timezone.now()).exists()
+    assert not PaymentNotice.objects.filter(issued_at__gt=timezone.now()).exists()
     assert not BankEntry.objects.filter(day__gte=read(sample_statement()).first_day).exists()
 
     assert [len(published_totals(year - back)) for back in (1, 2)] == [4, 4]
@@ -95,7 +94,7 @@ def test_notices_reach_the_example_members_that_have_no_representative():
         assert [recipient.email for recipient in found[member.pk].recipients] == [f"{slug}@example.org"]
 
 
-def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(client, settings, monkeypatch):
+def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(client, settings, clock):
     settings.DEMO = True
     create_demo()
     client.force_login(staff_member())
@@ -104,8 +103,7 @@ def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(cl
     entries = read(client.get(address).content).entries
     record_bookings(match_entries(entries).preselected(), by=staff_member())
 
-    later = timezone.now() + timedelta(days=400)
-    monkeypatch.setattr(timezone, "now", lambda: later)
+    clock.move(days=400)
     again = match_entries(read(sample_statement()).entries)
     assert (again.recorded, again.preselected()) == (3, [])
 

@@ -1,6 +1,6 @@
 """Tests of the proposed yearly fees, and of the step that saves them."""
 
-from datetime import date, timedelta
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -106,12 +106,12 @@ def test_one_press_saves_proposed_changed_and_waived_amounts_and_sends_nothing(d
     assert not OutgoingMail.objects.exists()
 
 
-def test_last_years_amount_is_special_unless_the_class_cost_that_then(monkeypatch):
+def test_last_years_amount_is_special_unless_the_class_cost_that_then(clock):
     fees.fee_settings("660")
-    charged_at = timezone.now() - timedelta(days=365)
-    with monkeypatch.context() as patch:
-        patch.setattr("django.utils.timezone.now", lambda: charged_at)
-        FeeClassEvent.objects.create(pgh_obj=FeeClass.objects.get(), pgh_label="insert", id=0, amount=600)
+    clock.move(days=-365)
+    charged_at = timezone.now()
+    FeeClassEvent.objects.create(pgh_obj=FeeClass.objects.get(), pgh_label="insert", id=0, amount=600)
+    clock.move(days=365)
 
     def charged(amount, joined_on=None):
         return fees.fee(factories.member(joined_on=joined_on), amount, year=YEAR - 1, created_at=charged_at).member

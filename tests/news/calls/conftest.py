@@ -1,11 +1,8 @@
-"""Fixtures for the tests of calls.
-
-They use the fixed clock of the event tests. The last day of `factories.call` is 14 May 2027.
-"""
+"""The tests of calls run on a fixed clock."""
 
 import pytest
 
 
 @pytest.fixture(autouse=True)
-def fixed_clock(clock):
+def fixed_clock(in_may):
     """Stop the clock for every test in this folder."""

@@ -107,7 +107,7 @@ def test_an_outcome_from_the_form_is_dated_once_and_loses_its_date_with_its_text
     call = factories.call()
     days = []
     for day, text in ((5, "Laimėjome"), (6, "Laimėjome konkursą"), (7, "")):
-        clock(at(day, 12))
+        clock.set_to(at(day, 12))
         edit(desk, call, outcome=text)
         days.append(Post.objects.get().outcome_on)
     assert days == [date(2027, 5, 5), date(2027, 5, 5), None]

@@ -126,7 +126,7 @@ def test_of_many_changes_in_a_day_the_last_is_sent_a_day_later(call, clock):
         answer(call, "beta", str(number))
         deliver()
     assert [mail.status for mail in mails("author")] == ["sent"] * forwarding.IMMEDIATE_EMAILS_MAX + ["queued"]
-    clock(timezone.now() + forwarding.LIMIT_PERIOD)
+    clock.set_to(timezone.now() + forwarding.LIMIT_PERIOD)
     deliver()
     assert (forwarded(), mails("author")[-1].status) == (["0", "1", "2", "6"], "sent")
 
@@ -219,7 +219,7 @@ def test_the_text_leaves_the_outbox_with_the_answer(desk, call, members, coordin
     elif how == "address":
         privacy.erase_responses_of_address("beta@example.org")
     elif how == "age":
-        clock(at(15, 9) + timedelta(days=730))
+        clock.set_to(at(15, 9) + timedelta(days=730))
         privacy.erase_old_responses(timedelta(days=730))
     elif how == "removal":
         who = call.answers.get().pk
@@ -257,7 +257,7 @@ def test_the_desks_to_do_names_the_member_and_returns_when_it_closes_the_search(
     answer(call, "beta")
     assert "pasiūlė Gama" in desk.get("/admin/").text
     Snooze.objects.create(person=coordinator, source="calls-answered", record=call.pk, snoozed_at=at(5, 9))
-    clock(at(6, 9))
+    clock.set_to(at(6, 9))
     assert "calls-answered" not in desk_pages.waits(desk)
     logged_in("author").post(CLOSE)
     assert "calls-answered" in desk_pages.waits(desk)

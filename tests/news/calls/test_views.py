@@ -69,7 +69,7 @@ def test_a_person_answers_for_each_of_their_members_and_for_no_other(members):
 @pytest.mark.parametrize("why", ["late", "closed", "suspended", "long"])
 def test_a_refusal_keeps_what_was_typed(clock, why):
     call = factories.call(is_closed_early=why == "closed")
-    clock(at(15, 0) if why == "late" else at(14, 23, 59))
+    clock.set_to(at(15, 0) if why == "late" else at(14, 23, 59))
     Member.objects.filter(name="Alfa").update(status="suspended" if why == "suspended" else "active")
     refused = answer(call, "alfa", "Nepakartojama" * (50 if why == "long" else 1))
     assert (refused.status_code, "Nepakartojama" in refused.text, said(call)) == (422, True, {})
@@ -116,10 +116,10 @@ def test_a_closed_call_is_marked_wherever_it_is_shown(client, clock, members, ho
         marked = {("Atsakymų laukiame" in text, "Partnerių paieška baigėsi" in text) for text in texts}
         return marked, str(entry["summary"]), client.get("/api/v1/news").json()["results"][0]["call"]["is_open"]
 
-    clock(at(14, 23, 59))
+    clock.set_to(at(14, 23, 59))
     assert marks() == ({(True, False)}, "Atsakymų terminas: Stendas", True)
     assert "Atsakymų laukiame" in client.get("/").text
-    Post.objects.update(is_closed_early=True) if how == "early" else clock(at(15, 0))
+    Post.objects.update(is_closed_early=True) if how == "early" else clock.set_to(at(15, 0))
     assert marks() == ({(False, True)}, "Partnerių paieška baigėsi: Stendas", False)
     assert "Stendas" not in client.get("/").text + client.get("/naujienos/").text
 

@@ -16,7 +16,7 @@ from tests.support.news.answers import answer
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails, register
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock", "members")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_may", "members")]
 
 
 def page(post: Post) -> str:

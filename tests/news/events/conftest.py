@@ -4,5 +4,5 @@ import pytest
 
 
 @pytest.fixture(autouse=True)
-def fixed_clock(clock):
+def fixed_clock(in_may):
     """Stop the clock for every test in this folder."""

@@ -39,7 +39,7 @@ def test_a_link_that_comes_later_reaches_everybody_who_has_or_gets_a_place(desk,
     (ona,) = register(event, "ona")
     register(event, "jonas")
     assert "nuorodą atsiųsime vėliau" in mails("ona")[0].text
-    clock(at(8, 9))
+    clock.set_to(at(8, 9))
     assert "trūksta prisijungimo nuorodos" in desk.get("/admin/").text
 
     edit(desk, event, online_url=LINK)
@@ -54,7 +54,7 @@ def test_a_link_that_comes_later_reaches_everybody_who_has_or_gets_a_place(desk,
 
 def test_somebody_who_is_added_during_the_event_gets_the_link_and_its_correction(desk, clock):
     event = factories.event(venue="", online_url=LINK)
-    clock(at(14, 10, 5))
+    clock.set_to(at(14, 10, 5))
     registering.add_by_hand(event, Registration(name="Ona", email="ona@example.org", language="lt"))
     assert LINK in mails("ona")[-1].text
     edit(desk, event, online_url=f"{LINK}/2")

@@ -77,11 +77,11 @@ def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):
     event = factories.event()
     reader = representative("alfa")
     register(event, "alfa")
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     assert names_shown(event, reader) == ["Alfa"]
-    clock(at(14, 14))
+    clock.set_to(at(14, 14))
     assert names_shown(event, reader) == []
-    clock(at(5, 10))
+    clock.set_to(at(5, 10))
     event.cancelled_at = at(5, 9)
     assert names_shown(event, reader) == []
 

@@ -111,7 +111,7 @@ def test_a_second_registration_from_an_address_adds_the_new_names_up_to_a_limit(
 )
 def test_until_when_and_who_may_register(clock, fields, moment, why):
     event = factories.event(**fields)
-    clock(moment)
+    clock.set_to(moment)
     with pytest.raises(RegistrationRefused, match=why) if why else transaction.atomic():
         register(event, "ona")
     assert event.registrations.count() == (not why)
@@ -137,9 +137,9 @@ def test_members_are_known_by_their_peoples_addresses_and_never_by_what_a_guest_
 def test_a_place_is_passed_on_after_the_last_day_but_never_after_the_start(clock, desk):
     event = factories.event(places=1, last_day=date(2027, 5, 10))
     ona, jonas, _petras = (register(event, who)[0] for who in ("ona", "jonas", "petras"))
-    clock(at(14, 9, 59))
+    clock.set_to(at(14, 9, 59))
     registering.cancel(event, ona.pk)
-    clock(at(14, 10))
+    clock.set_to(at(14, 10))
     with pytest.raises(RegistrationRefused):
         registering.cancel(event, jonas.pk)
     edit(desk, event, places=5)
@@ -169,12 +169,12 @@ def test_a_change_of_time_or_place_is_told_to_all_with_what_it_was_and_no_other_
 def test_the_reminder_comes_once_on_the_day_before_to_those_who_had_a_place_earlier(clock, desk):
     event = factories.event(places=2)
     register(event, "ona")
-    clock(at(13, 8))
+    clock.set_to(at(13, 8))
     register(event, "jonas")
     register(event, "petras")
 
     def reminded(moment) -> list[int]:
-        clock(moment)
+        clock.set_to(moment)
         remind_of_events()
         return [subjects(who).count("Priminimas") for who in ("ona", "jonas", "petras")]
 

@@ -79,9 +79,9 @@ def test_the_marks_follow_the_life_of_an_event(ona, clock):
     hers = factories.event(last_day=at(10, 0).date())
     other = factories.event("kitas", last_day=at(10, 0).date())
     register(hers, "ona", ONA)
-    clock(at(11, 9))
+    clock.set_to(at(11, 9))
     assert (shown(hers, ona), shown(other, ona)) == ((["You are registered"], ""), (["Registration closed"], ""))
-    clock(at(15, 9))
+    clock.set_to(at(15, 9))
     assert shown(hers, ona) == shown(other, ona) == ([], "")
 
 
@@ -106,12 +106,12 @@ def test_the_start_page_has_the_next_events_and_her_own_that_began_or_were_cance
     factories.event("draft", starts_at=at(8, 10), status="draft")
     for day in range(10, 10 + COMING_SHOWN):
         factories.event(f"d{day}", starts_at=at(day, 10), members_only=True)
-    clock(at(6, 11))
+    clock.set_to(at(6, 11))
     assert [event.post.slug for event in labelled_coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11"]
 
 
 def test_a_later_event_is_shown_too_if_she_is_registered_or_waiting(ona, clock):
-    clock(at(1, 10))
+    clock.set_to(at(1, 10))
     events = [factories.event(f"d{day}", starts_at=at(day, 10), places=1) for day in range(10, 13 + COMING_SHOWN)]
     *first, of_another, booked, full = events
     register(of_another, "guest")
@@ -149,6 +149,6 @@ def test_the_list_for_anonymous_visitors_changes_with_registrations_only_in_the_
 
 def test_a_running_event_is_under_way_in_every_list(ona, clock, desk):
     event = factories.event()
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     assert shown(event, ona) == (["Under way"], "")
     assert "Vyksta dabar" in desk.get("/admin/news/post/events/").text

@@ -54,7 +54,7 @@ def test_news_has_its_picture_or_a_sign_and_names_only_a_member_that_wrote_it():
 
 
 def test_an_events_tile_follows_its_life(clock):
-    clock(at(1, 9))
+    clock.set_to(at(1, 9))
     event = factories.event(starts_at=at(14, 10), places=2, last_day=at(10, 0).date(), venue="Kaunas")
     assert words(event).endswith("Friday, 10:00 · Kaunas 2 places left")
     register(event, "ona")
@@ -62,7 +62,7 @@ def test_an_events_tile_follows_its_life(clock):
     register(event, "jonas")
     assert words(event).endswith("Full")
     for moment, state in ((at(11, 9), "Registration closed"), (at(14, 11), "Under way"), (at(15, 9), "Over")):
-        clock(moment)
+        clock.set_to(moment)
         assert words(event).endswith(state)
     assert "2027 · Kaunas" in words(event)
 
@@ -73,7 +73,7 @@ def test_tiles_keep_the_marks_of_cancelled_events_of_calls_and_of_posts_for_memb
 
 
 def test_the_news_list_only_news_with_the_next_events_and_open_calls_beside_them(client, clock):
-    clock(at(2, 9))
+    clock.set_to(at(2, 9))
     for day in (12, 1, 13, 10, 11):
         factories.event(f"d{day}", starts_at=at(day, 10))
     factories.call("open")
@@ -87,7 +87,7 @@ def test_the_news_list_only_news_with_the_next_events_and_open_calls_beside_them
 
 
 def test_the_pages_of_events_reach_every_past_event_and_closed_call(client, clock):
-    clock(at(2, 9))
+    clock.set_to(at(2, 9))
     expected = []
     for number in range(11):
         time = at(1, 9) - timedelta(days=2 * number)
@@ -100,7 +100,7 @@ def test_the_pages_of_events_reach_every_past_event_and_closed_call(client, cloc
 
 
 def test_the_list_of_events_has_the_coming_ones_then_the_calls_then_the_past_ones(client, clock):
-    clock(at(2, 9))
+    clock.set_to(at(2, 9))
     factories.event("past", starts_at=at(1, 10))
     factories.event("coming", starts_at=at(3, 10), body_lt=f"![Salė](/media/{HALL})")
     factories.call("call")

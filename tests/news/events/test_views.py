@@ -133,7 +133,7 @@ def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(clie
 def test_whoever_got_no_place_still_reads_so_after_the_start(client, clock):
     event = factories.event(places=1)
     register(event, "ona", "Ona", "Jonas")
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     assert re.search(r"Jonas</strong><br>Laukiančiųjų sąraše", markup(client.get(own_page(client, event))))
 
 
@@ -150,7 +150,7 @@ def test_strangers_cannot_flood_a_mailbox_and_an_address_that_never_confirms_is_
     answers = [client.post(FORM, {"name": "Ona", "email": "ona@example.org"}) for _time in range(6)]
     assert [answer.status_code for answer in answers] == [200] * 5 + [422]
     assert 'value="ona@example.org"' in answers[-1].text
-    clock(at(11, 10, 1))
+    clock.set_to(at(11, 10, 1))
     assert (confirmations.delete_expired_confirmations(), OutgoingMail.objects.count()) == (5, 0)
 
 
@@ -234,7 +234,8 @@ def test_a_link_cancels_its_own_registrations_alone(client):
 )
 def test_a_refusal_says_why_and_keeps_what_was_typed(client, clock, names, moment, why):
     event = factories.event()
+    clock.set_to(moment - timedelta(minutes=1))
     page = own_page(client, event)
-    clock(moment)
+    clock.set_to(moment)
     answer = client.post(page, {"names": names})
     assert (answer.status_code, why in answer.text, names in answer.text, statuses(event)) == (422, True, True, {})

@@ -28,13 +28,13 @@ from tests.support.news.proposals.factories import proposal
 from tests.support.news.proposals.proposing import editor_of
 from tests.support.news.registrations import register
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_may")]
 
 
 @pytest.fixture
 def statuses_at(clock):
     def read(moment):
-        clock(moment)
+        clock.set_to(moment)
         withdraw_expired()
         return dict(OutgoingMail.objects.values_list("kind", "status"))
 
@@ -123,7 +123,7 @@ def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, 
     post = factories.call(mailed_at=None, published_at=at(1, 12), answer_by=at(24, 12).date())
     url = reverse("admin:news_post_overview", args=[post.pk])
     for day, is_said in [(7, False), (9, True)]:
-        clock(at(day, 12))
+        clock.set_to(at(day, 12))
         desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
         assert ("neišsiųsta el. paštu" in desk.get(url).text.lower()) == is_said
     queue_invitations(post, [Recipient("ona@example.org", "lt")], Announcement.NEWS)
@@ -135,5 +135,5 @@ def test_old_news_is_not_marked_as_having_missed_its_emails(clock):
         slug="sena", title_lt="Sena", body_lt="Tekstas", status="published", published_at=at(1, 12)
     )
     for days, is_marked in [(8, True), (31, False)]:
-        clock(post.published_at + timedelta(days=days))
+        clock.set_to(post.published_at + timedelta(days=days))
         assert has_missed_its_emails(post) == is_marked

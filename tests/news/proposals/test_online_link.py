@@ -10,7 +10,7 @@ from tests.support import factories
 from tests.support.news.moments import at
 from tests.support.news.proposals.proposing import NEW, NEWS, client_of, editor_of, form_data
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_may")]
 LINK = "https://meet.example.org/slaptas"
 
 

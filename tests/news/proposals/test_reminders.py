@@ -11,7 +11,7 @@ from tests.support.news.moments import at
 from tests.support.news.proposals.factories import proposal
 from tests.support.news.proposals.proposing import editor_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_may")]
 
 
 @pytest.mark.parametrize("kind", ["event", "call"])
@@ -23,7 +23,7 @@ def test_the_staff_hear_once_of_a_waiting_proposal_whose_day_is_near(kind, clock
     proposal(member, author, kind, returned_at=at(4, 10), note="Ne")
     proposal(factories.member(status="suspended"), author, kind)
     for day, expected in [(9, []), (10, [coordinator.email]), (11, [coordinator.email])]:
-        clock(at(day, 10))
+        clock.set_to(at(day, 10))
         remind_of_proposals()
         assert [mail.to for mail in OutgoingMail.objects.all()] == expected
 

@@ -178,9 +178,9 @@ def test_the_menu_leads_to_a_project_with_its_funder_and_the_footer_to_contacts(
 
 
 @pytest.mark.parametrize(("hour", "start", "present"), [(0, 9, 0), (11, 11, 6), (23, 15, 6)])
-def test_todays_event_is_in_office_hours_and_has_people_present_once_it_has_begun(monkeypatch, hour, start, present):
+def test_todays_event_is_in_office_hours_and_has_people_present_once_it_has_begun(clock, hour, start, present):
     now = timezone.localtime().replace(hour=hour, minute=30)
-    monkeypatch.setattr(timezone, "now", lambda: now)
+    clock.set_to(now)
     role = Representative.objects.get(user__email="member@example.org")
     _create_demo_event("today", dict(EXAMPLES["events"]["suvirinimas-robotu"]), [role.member], role)
     event = Post.objects.get(slug="today")

@@ -6,7 +6,6 @@ import os
 import re
 import subprocess
 import sys
-import time
 from http.client import HTTPConnection
 from typing import Any
 
@@ -146,15 +145,14 @@ def test_two_links_work_side_by_side_and_neither_opens_the_others_page(client, a
 
 
 def test_who_took_too_long_or_refuses_cookies_is_told_what_to_do_and_gets_back_what_was_typed(
-    client, application, founders, monkeypatch
+    client, application, founders, clock
 ):
     link = emailed(founders[0].voter.email)
     address = client.get(link).url
-    now = time.time()
-    for minutes in (50, 100):  # Each visit extends the time by another hour.
-        monkeypatch.setattr("django.core.signing.time.time", lambda minutes=minutes: now + minutes * 60)
+    for _visit in range(2):  # Each visit extends the time by another hour.
+        clock.move(minutes=50)
         assert client.get(address).status_code == 200
-    monkeypatch.setattr("django.core.signing.time.time", lambda: now + 161 * 60)
+    clock.move(minutes=61)
     late = client.post(address, {"choice": "for", "comment": "Rašiau ilgai."})
     assert late.status_code == 410
     assert Vote.objects.count() == 0

@@ -309,11 +309,11 @@ def test_seven_days_and_four_weeks_are_kept(tmp_path):
     ]
 
 
-def test_a_backup_is_dated_by_its_data_however_long_the_files_take(portal, monkeypatch):
+def test_a_backup_is_dated_by_its_data_however_long_the_files_take(portal, clock, monkeypatch):
     later = timezone.now() + timedelta(days=1)
 
     def read_slowly(uploads, path):
-        monkeypatch.setattr(timezone, "now", lambda: later)
+        clock.set_to(later)
         return b"file"
 
     monkeypatch.setattr(files.Uploads, "read", read_slowly)

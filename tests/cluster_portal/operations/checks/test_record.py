@@ -1,11 +1,8 @@
 """Tests of the doctor's checks on the history other than the seals, and of when seals are made."""
 
-from datetime import timedelta
-
 import psycopg2
 import pytest
 from django.db import connection
-from django.utils import timezone
 
 from cluster_portal.operations import seals
 from cluster_portal.operations.checks import history
@@ -31,12 +28,11 @@ def test_the_doctor_misses_a_guard_that_is_off(change):
     assert history.guards().state == State.FAULT
 
 
-def test_a_day_is_sealed_once_and_a_standstill_is_told(monkeypatch):
+def test_a_day_is_sealed_once_and_a_standstill_is_told(clock):
     assert history.record().state == State.WARNING
     assert (seals.seal_when_due(), seals.seal_when_due(), Seal.objects.count()) == (True, False, 1)
     assert history.record().state == State.OK
-    now = timezone.now()
-    monkeypatch.setattr(timezone, "now", lambda: now + timedelta(days=3))
+    clock.move(days=3)
     assert history.record().state == State.WARNING
     assert (seals.seal_when_due(), Seal.objects.count()) == (True, 2)
 

@@ -1,7 +1,7 @@
 """Tests of a departure that staff enter in advance, and of cancelling one at the desk."""
 
 import re
-from datetime import UTC, date, datetime
+from datetime import date
 
 import pytest
 from django.urls import reverse
@@ -25,12 +25,8 @@ LETTER = {"ending": "left", "day": "2025-01-01", "reason": "Lapkričio 20 d. ra�
 
 
 @pytest.fixture(autouse=True)
-def set_day(monkeypatch):
-    def set_to(*day):
-        monkeypatch.setattr("django.utils.timezone.now", lambda: datetime(*day, 10, tzinfo=UTC))
-
-    set_to(2024, 11, 20)
-    return set_to
+def in_november(clock):
+    clock.set(2024, 11, 20, 12)
 
 
 @pytest.fixture
@@ -43,16 +39,16 @@ def enter(desk, member, **typed):
     return desk.post(page("end", member), {**LETTER, **typed}, follow=True)
 
 
-def test_a_letter_ends_the_membership_after_its_last_day_without_a_new_fee(desk, alfa, set_day):
+def test_a_letter_ends_the_membership_after_its_last_day_without_a_new_fee(desk, alfa, clock):
     assert "Paskutinė narystės diena – 2024-12-31" in enter(desk, alfa, _preview="").context["preview"].lines[0]
     enter(desk, alfa)
     email = OutgoingMail.objects.get(to="ona@example.org")
     assert "diena – 2024 m. gruodžio 31 d., o nuo 2025 m. sausio 1 d." in " ".join(email.text.split())
     assert not members_without_yearly_fee(2025)
 
-    set_day(2024, 12, 31)
+    clock.set(2024, 12, 31, 12)
     assert (end_due_memberships(), Member.objects.get().status) == (0, "active")
-    set_day(2025, 1, 1)
+    clock.set(2025, 1, 1, 12)
     assert (end_due_memberships(), alfa.steps.get().ending) == (1, "left")
     assert [Member.objects.on(day).count() for day in (date(2024, 12, 31), date(2025, 1, 1))] == [1, 0]
     assert not alfa.fees.exists()
@@ -70,14 +66,14 @@ def test_a_future_day_is_saved_only_after_it_was_shown(desk, alfa, button):
     assert Departure.objects.get().confirmed_day == date(2025, 1, 1)
 
 
-def test_next_years_fee_is_held_back_until_the_departure_is_cancelled_or_drops_it(desk, alfa, set_day):
+def test_next_years_fee_is_held_back_until_the_departure_is_cancelled_or_drops_it(desk, alfa, clock):
     fee = fees.fee(alfa, year=2025)
     enter(desk, alfa, open_fees="keep")
     assert not collectable_fees()
     desk.post(page("stay", alfa))
     assert collectable_fees().get().amount == fee.amount
     enter(desk, alfa, open_fees="keep")
-    set_day(2025, 1, 1)
+    clock.set(2025, 1, 1, 12)
     end_due_memberships()
     assert alfa.fees.get().amount == 0
 
@@ -111,7 +107,7 @@ def test_no_page_says_that_a_letter_was_announced_in_the_portal(desk, coordinato
 
 
 @pytest.mark.parametrize("tells", ["on", ""])
-def test_the_desk_cancels_a_departure_once(desk, coordinator, alfa, set_day, tells):
+def test_the_desk_cancels_a_departure_once(desk, coordinator, alfa, clock, tells):
     url = page("stay", alfa)
     assert url in enter(desk, alfa, tells="").text
     typed = {**filled_in(desk.get(url)), "tells": tells}
@@ -121,7 +117,7 @@ def test_the_desk_cancels_a_departure_once(desk, coordinator, alfa, set_day, tel
     told = OutgoingMail.objects.filter(to="ona@example.org", subject="„Alfa“ lieka klasteryje")
     assert told.count() == bool(tells)
     assert not any("turite paskyrą" in email.text for email in told)
-    set_day(2025, 1, 1)
+    clock.set(2025, 1, 1, 12)
     assert end_due_memberships() == 0
 
 

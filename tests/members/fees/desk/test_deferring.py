@@ -21,9 +21,9 @@ NOW = datetime(2026, 3, 10, 12, tzinfo=timezone.get_default_timezone())
 
 
 @pytest.fixture
-def fee(monkeypatch):
+def fee(clock):
     """Return a fee whose last day was 5 March."""
-    monkeypatch.setattr("django.utils.timezone.now", lambda: NOW)
+    clock.set_to(NOW)
     overdue = fees.fee()
     fees.notice(overdue, due_in=-5)
     return overdue

@@ -133,9 +133,7 @@ def test_a_reminder_has_the_balance_of_the_press_and_goes_once(desk):
     assert "Beta" in next(iter(desk.get(REMIND).context["messages"])).message
 
 
-def test_the_page_says_why_nobody_can_be_reminded(desk, monkeypatch):
-    now = timezone.now()
-    monkeypatch.setattr(timezone, "now", lambda: now)
+def test_the_page_says_why_nobody_can_be_reminded(desk, clock):
     fee = overdue("Alfa")
     assert "Dabar nėra kam priminti" not in desk.get(REMIND).text
     send_reminders([fee.member_id])

@@ -26,8 +26,8 @@ TODAY = NOW.date()
 
 
 @pytest.fixture
-def desk(client, monkeypatch):
-    monkeypatch.setattr("django.utils.timezone.now", lambda: NOW)
+def desk(client, clock):
+    clock.set_to(NOW)
     client.force_login(factories.person(is_staff=True, language="en"))
     fee_settings(statement_until=TODAY - timedelta(days=1))
     return client

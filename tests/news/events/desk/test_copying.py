@@ -52,7 +52,7 @@ def invited(post: Post) -> list[str]:
     ],
 )
 def test_the_same_weekday_and_hour_of_the_next_coming_month_is_proposed(clock, start, today, proposed):
-    clock(local(f"{today} 08:00"))
+    clock.set_to(local(f"{today} 08:00"))
     assert same_weekday_next_month(local(start)) == local(proposed)
 
 

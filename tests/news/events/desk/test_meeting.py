@@ -20,7 +20,7 @@ JOINED = at(1, 0).date()
 def event(db, clock):
     """Return an event without guests that is under way. It ends on 14 May at 13:00."""
     event = factories.event(admits_guests=False)
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     return event
 
 
@@ -95,12 +95,12 @@ def test_a_past_event_counts_those_that_were_active_at_its_end(event, clock, sta
     member = factories.member(status=status, joined_on=dict(steps).get("readmit", at(1, 0)).date())
     for kind, moment in steps:
         MembershipStep.objects.create(member=member, kind=kind, day=moment.date(), made_at=moment, joined_on=JOINED)
-    clock(at(20, 9))
+    clock.set_to(at(20, 9))
     assert (member.pk in meeting.counted_member_pks(event)) == counts
 
 
 def test_a_member_that_is_entered_afterwards_counts_only_if_it_had_joined_before(event, clock):
-    clock(at(20, 9))
+    clock.set_to(at(20, 9))
     members = [factories.member(joined_on=day) for day in (JOINED, at(14, 0).date(), at(15, 0).date(), None)]
     assert meeting.counted_member_pks(event) == {members[0].pk}
 
@@ -108,14 +108,14 @@ def test_a_member_that_is_entered_afterwards_counts_only_if_it_had_joined_before
 def test_merged_records_count_as_one(event, clock, coordinator):
     kept, duplicate = factories.member(), factories.member()
     arrive(event, duplicate)
-    clock(at(20, 9))
+    clock.set_to(at(20, 9))
     merge_members(kept, duplicate, {}, coordinator)
     assert sentence(event) == "Dalyvavo 1 narys iš 1."
 
 
 def test_a_member_that_has_left_since_is_added_from_the_signed_sheet(event, clock, desk):
     member = factories.member(status="former", joined_on=JOINED)
-    clock(at(14, 15))
+    clock.set_to(at(14, 15))
     MembershipStep.objects.create(member=member, kind="end", day=at(14, 0).date(), made_at=at(14, 15), joined_on=JOINED)
     assert sentence(event) == ""
     desk.post(url(event, "add-person/"), {"name": "Ona", "member": member.pk})
@@ -135,7 +135,7 @@ def test_the_sheet_lists_every_active_member_and_tells_equal_names_apart(event, 
 
 def test_the_total_says_that_it_lacks_members_imported_later_without_a_joining_date(event, clock):
     arrive(event, factories.member())
-    clock(at(20, 9))
+    clock.set_to(at(20, 9))
     for day in (None, None, at(15, 0).date()):
         factories.member(joined_on=day)
     assert sentence(event) == "Dalyvavo 1 narys iš 1. Neįskaičiuota narių, kurių įstojimo data nežinoma: 2."

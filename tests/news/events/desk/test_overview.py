@@ -78,7 +78,7 @@ def offered(desk, event) -> tuple[list[str], list[str], list[str]]:
 )
 def test_each_state_offers_what_comes_next(desk, event, clock, moment, changes, expected):
     Post.objects.update(**changes)
-    clock(moment)
+    clock.set_to(moment)
     assert offered(desk, event) == expected
 
 
@@ -116,7 +116,7 @@ def test_no_invitation_is_offered_while_other_emails_of_the_publication_are_abou
 
 
 def test_the_figures_say_why_there_are_more_participants_than_places(desk, event, clock):
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     assert "su vieta" not in desk.get(url(event)).text
     event.registrations.waiting().update(attended=True)
     assert "2 su vieta + 1 be vietos" in desk.get(url(event)).text
@@ -129,7 +129,7 @@ def test_publishing_an_event_says_until_when_it_can_be_unpublished(desk):
 
 def test_slides_that_were_sent_are_not_asked_for_again(desk, event, clock, coordinator):
     event.registrations.filter(name="Ona").update(attended=True)
-    clock(at(15, 9))
+    clock.set_to(at(15, 9))
     Mailing.objects.create(author=coordinator, about=f"event:{event.pk}", groups=["attended"])
     assert offered(desk, event)[1] == ["Siųsti skaidres dalyvavusiems"]
     Mailing.objects.update(sent_at=at(15, 8), sent_by=coordinator)
@@ -138,7 +138,7 @@ def test_slides_that_were_sent_are_not_asked_for_again(desk, event, clock, coord
 
 def test_after_the_event_the_slides_go_to_those_who_came(desk, event, clock):
     event.registrations.filter(name="Ona").update(attended=True)
-    clock(at(15, 9))
+    clock.set_to(at(15, 9))
     assert offered(desk, event)[1] == ["Siųsti skaidres dalyvavusiems"]
     assert texts(desk.get(url(event)), "//*[@class='figures']/li") == [
         "Užimta vietų 2 / 2",
@@ -159,14 +159,14 @@ def test_after_the_event_the_slides_go_to_those_who_came(desk, event, clock):
 )
 def test_names_are_found_without_diacritics_and_filtered(desk, event, clock, query, expected):
     event.registrations.filter(name="Ona").update(attended=True)
-    clock(at(14, 9))
+    clock.set_to(at(14, 9))
     page = desk.get(url(event, f"?{query}"))
     assert names(page) == expected
     assert bool(texts(page, "//*[@id='nobody-found'][@hidden]")) == bool(expected)
 
 
 def test_a_tick_states_its_value_and_returns_to_its_row_with_the_search_and_the_filter(desk, event, clock):
-    clock(at(14, 9))
+    clock.set_to(at(14, 9))
     ona = key("Ona")
     for _press in range(2):
         page = desk.post(url(event, "attendance/"), {"present": ona, "q": "alfa", "show": "absent"}, follow=True)
@@ -180,7 +180,7 @@ def test_a_tick_states_its_value_and_returns_to_its_row_with_the_search_and_the_
 
 
 def test_the_script_learns_of_the_ticks_of_another_phone(desk, event, clock):
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     desk.post(url(event, "attendance/"), {"present": key("Ona")})
     answer = desk.post(url(event, "attendance/"), {"present": key("Jonas")}, headers={"Accept": "application/json"})
     assert answer.json()["present"] == [key("Ona"), key("Jonas")]
@@ -188,7 +188,7 @@ def test_the_script_learns_of_the_ticks_of_another_phone(desk, event, clock):
 
 
 def test_a_tick_that_cannot_be_saved_says_so(desk, event, clock):
-    clock(at(14, 9))
+    clock.set_to(at(14, 9))
     registering.cancel(event, key("Ona"))
     tick = {"present": key("Ona")}
     answer = desk.post(url(event, "attendance/"), tick, headers={"Accept": "application/json"})
@@ -200,7 +200,7 @@ def test_a_tick_that_cannot_be_saved_says_so(desk, event, clock):
 
 def test_the_ticks_of_one_day_are_one_entry_of_the_log(desk, event, clock):
     for day, name in ((14, "Ona"), (14, "Jonas"), (15, "Žilvinas Ąžuolas")):
-        clock(at(day, 11))
+        clock.set_to(at(day, 11))
         desk.post(url(event, "attendance/"), {"present": key(name)})
         LogEntry.objects.update(action_time=at(day, 11))
     assert LogEntry.objects.filter(change_message="Attendance was marked.").count() == 2
@@ -216,7 +216,7 @@ def test_the_ticks_of_one_day_are_one_entry_of_the_log(desk, event, clock):
 )
 def test_a_refused_walk_in_stays_in_the_open_form_of_the_overview(desk, event, clock, typed, changes, error):
     Post.objects.update(**changes)
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     page = desk.post(url(event, "add-person/"), typed)
     assert error in texts(page, "//form[@class='adding is-open']//*[contains(@class, 'errorlist')]")[0]
     assert filled_in(page, "organisation").items() >= typed.items()
@@ -229,7 +229,7 @@ def test_three_hundred_people_take_as_many_queries_as_three(desk, event, clock):
             assert desk.get(url(event)).status_code == 200
         return len(made)
 
-    clock(at(14, 11))
+    clock.set_to(at(14, 11))
     queries()  # The first request fills the caches.
     few = queries()
     Post.objects.update(places=300)

@@ -35,7 +35,7 @@ def places_of_the_event(desk) -> list[str]:
 )
 def test_an_event_is_a_date_then_todays_on_all_its_days_then_a_follow_up(client, coordinator, clock, moment, places):
     factories.event(starts_at=at(10, 9), ends_at=at(12, 15))
-    clock(moment)
+    clock.set_to(moment)
     client.force_login(coordinator)
     assert places_of_the_event(client) == places
 
@@ -60,7 +60,7 @@ def test_todays_event_counts_who_has_arrived_and_opens_the_door_list(desk):
 def test_an_ended_event_asks_for_its_attendance_before_the_follow_up(desk, clock):
     event = factories.event(starts_at=at(4, 14))
     register(event, "ona")
-    clock(at(5, 8))
+    clock.set_to(at(5, 8))
     assert places_of_the_event(desk) == ["events-unticked"]
     event.registrations.update(attended=True)
     assert places_of_the_event(desk) == ["events-ended"]

@@ -22,7 +22,7 @@ def errors(answer) -> list[str]:
 @pytest.mark.parametrize("now", [at(11, 9), at(15, 9)])
 def test_postponing_a_closed_event_asks_once_about_its_last_day(desk, clock, then, is_open, now):
     event = factories.event(last_day=date(2027, 5, 10))
-    clock(now)
+    clock.set_to(now)
     asked = edit(desk, event, **FIVE_WEEKS_ON)
     assert (errors(asked), Post.objects.get().starts_at) == (["last_day"], at(14, 10))
 
