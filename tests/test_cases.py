@@ -22,6 +22,7 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.members.accounts import confirm_access
 from tests.support.paths import CASES, TESTS
@@ -63,12 +64,6 @@ def test_every_case_is_read_by_a_test():
     assert set(CASES.iterdir()) - named - by_pattern - {CASES / "README.md"} == set()
 
 
-def logged_in(person: User) -> Client:
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def rename(desk: Client, member: Member, name: str) -> Any:
     return desk.post(f"/admin/members/member/{member.pk}/rename/", {"name": name})
 
@@ -85,7 +80,7 @@ def section(applicant: User, part: str, **typed: str):
     """Submit a section of the applicant's draft with "continue later", and return the draft and the response."""
     draft = applicant.applications.first() or factories.application(applicant)
     path = reverse("applications:section", args=[draft.pk, part])
-    answer = logged_in(applicant).post(path, {"name": draft.name, "kind": "company", "later": "1", **typed})
+    answer = browser_of(applicant).post(path, {"name": draft.name, "kind": "company", "later": "1", **typed})
     return Application.objects.get(pk=draft.pk), answer
 
 
@@ -199,7 +194,7 @@ def test_an_email_address_is_no_website(desk, applicant):
     assert at_the_desk(desk, member, website=NO_WEBSITE).context["adminform"].form.errors == refusal
     _draft, answer = section(applicant, "organisation", website=NO_WEBSITE)
     assert answer.context["form"].errors["website"] == refusal["website"]
-    answer = logged_in(applicant).post("/mano-organizacija/alfa/", {"website": NO_WEBSITE})
+    answer = browser_of(applicant).post("/mano-organizacija/alfa/", {"website": NO_WEBSITE})
     assert answer.context["form"].errors["website"] == refusal["website"]
 
 
@@ -222,7 +217,7 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
         delivery.deliver_due()
     [message] = inbox.to(applicant.email)
     body = require_not_none(message.get_body(("plain",))).get_content().splitlines()
-    page = markup(logged_in(applicant).get(application.get_absolute_url()))
+    page = markup(browser_of(applicant).get(application.get_absolute_url()))
     for number in range(1, 11):
         assert [line.count("klausimas)") for line in body if f"({number} klausimas)" in line] == [1]
         assert [

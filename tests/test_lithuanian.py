@@ -6,7 +6,6 @@ The catalogues of Django and allauth have gaps and mistakes, so we translate the
 
 import re
 from collections.abc import Iterator
-from io import StringIO
 from itertools import product
 from typing import Any
 
@@ -16,7 +15,6 @@ from django import forms
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin.models import CHANGE, LogEntry
-from django.core.management import call_command
 from django.forms import BaseForm, BaseFormSet
 from django.urls import URLPattern, reverse
 from django.utils import timezone
@@ -180,12 +178,6 @@ def visit(monkeypatch, our_ids, client):
         return Visitor(client, asked, filled)
 
     return visitor
-
-
-@pytest.fixture(scope="module")
-def demo(module_rows):
-    with module_rows():
-        call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
 
 
 def add_what_the_demo_lacks() -> None:

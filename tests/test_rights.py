@@ -17,17 +17,12 @@ from members.people.invitations import make_invitation_token
 from news.models import Proposal
 from tests.support import factories
 from tests.support.applications import questions
+from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.news.proposals.factories import proposal
 from tests.support.processes import after
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
-
-
-def browser(person: User) -> Client:
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
 
 
 def locked(record: models.Model) -> Callable[[], Any]:
@@ -70,7 +65,7 @@ class Editing(Story):
         super().__init__()
         owner = factories.person()
         role = Representative.objects.create(member=self.member, user=owner, role=Representative.Role.OWNER)
-        self.client = browser(owner)
+        self.client = browser_of(owner)
         self.address = reverse("edit-organisation", args=[self.member.slug])
         self.data = {**form_of(self.client, self.address), "summary_lt": "Nauja santrauka."}
         self.lock = lambda: lock_table(Member)
@@ -90,7 +85,7 @@ class Inviting(Story):
         super().__init__()
         owner = factories.person()
         role = Representative.objects.create(member=self.member, user=owner, role=Representative.Role.OWNER)
-        self.client = browser(owner)
+        self.client = browser_of(owner)
         self.address = reverse("organisation-people", args=[self.member.slug])
         self.data = {"email": "nauja@example.org", "role": "editor"}
         self.lock = lambda: lock_table(Representative)
@@ -103,7 +98,7 @@ class Accepting(Inviting):
     def __init__(self) -> None:
         super().__init__()
         self.client.post(self.address, self.data)
-        self.client = browser(factories.person("nauja@example.org", first_name="Nauja", last_name="Atstovė"))
+        self.client = browser_of(factories.person("nauja@example.org", first_name="Nauja", last_name="Atstovė"))
         self.address = reverse("invitation", args=[make_invitation_token(MemberInvitation.objects.get())])
         self.data = {}
 
@@ -123,7 +118,7 @@ class Voting(Story):
         super().__init__()
         self.application = factories.voting(factories.person(), self.coordinator)
         self.voter = self.founders[0].voter
-        self.client = browser(self.voter)
+        self.client = browser_of(self.voter)
         self.address = reverse("ballots:detail", args=[self.application.pk])
         self.data = {"choice": "for", "person": self.voter.pk}
         self.lock = locked(self.application)
@@ -157,7 +152,7 @@ class VotingOnAQuestion(Story):
         self.owner = factories.person()
         role = Representative.objects.create(member=self.member, user=self.owner, role=Representative.Role.OWNER)
         self.question = questions.opened(self.coordinator)
-        self.client = browser(self.owner)
+        self.client = browser_of(self.owner)
         self.address = reverse("ballots:question-vote", args=[self.question.pk, self.member.pk])
         self.data = {"choice": "for"}
         self.lock = locked(self.question)
@@ -177,7 +172,7 @@ class FillingIn(Story):
         super().__init__()
         applicant = factories.person()
         draft = factories.application(applicant)
-        self.client = browser(applicant)
+        self.client = browser_of(applicant)
         self.address = reverse("applications:section", args=[draft.pk, "organisation"])
         self.data = {**form_of(self.client, self.address), "name": "Kitas vardas"}
         self.lock = locked(draft)
@@ -202,7 +197,7 @@ class FillingInTogether(FillingIn):
         ApplicationAccessRequest(
             organisation=draft, person=colleague, answered_by=draft.applicant, role=ColleagueRole.EDITOR
         ).take_in(colleague)
-        self.client = browser(colleague)
+        self.client = browser_of(colleague)
         self.revoke = lambda: Colleague.objects.update(revoked_at=timezone.now())
 
 
@@ -212,7 +207,7 @@ class AtTheDesk(Story):
     def __init__(self) -> None:
         super().__init__()
         application = factories.submitted(factories.person())
-        self.client = browser(self.coordinator)
+        self.client = browser_of(self.coordinator)
         self.address = f"/admin/applications/application/{application.pk}/open_voting/"
         self.data = {}
         self.lock = locked(application)
@@ -296,7 +291,7 @@ class Proposing(Story):
         super().__init__()
         self.author = factories.person(first_name="Ona", last_name="Onaitė")
         role = Representative.objects.create(member=self.member, user=self.author, role=Representative.Role.EDITOR)
-        self.client = browser(self.author)
+        self.client = browser_of(self.author)
         self.address = reverse("proposals:new")
         self.data = {"kind": "news", "title": "Naujos staklės", "body": "Pjauname plieną."}
         self.lock = lambda: lock_table(Member)
@@ -322,7 +317,7 @@ class PublishingAProposal(Proposing):
 
     def __init__(self) -> None:
         super().__init__()
-        self.client = browser(self.coordinator)
+        self.client = browser_of(self.coordinator)
         self.address = self.page.format(proposal(self.member, self.author).pk)
         self.data = {**filled_in(self.client.get(self.address), "seen"), **self.typed}
         self.revoke = lambda: User.objects.filter(pk=self.coordinator.pk).update(desk_areas=["members"])
@@ -410,7 +405,7 @@ def test_a_right_is_taken_away_only_after_what_was_done_by_it(how):
     one = Voting()
     founder = one.founders[0]
     done = []
-    desk = browser(factories.person(is_staff=True, is_superuser=True))
+    desk = browser_of(factories.person(is_staff=True, is_superuser=True))
     roles = dict.fromkeys(("representations-TOTAL_FORMS", "representations-INITIAL_FORMS"), "0")
     row = {"id": founder.representatives.get().pk, "member": founder.pk, "role": "voter", "DELETE": "on"}
     removed = {**dict.fromkeys(roles, 1), **{f"representations-0-{name}": value for name, value in row.items()}}

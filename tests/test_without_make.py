@@ -14,7 +14,7 @@ from cluster_portal.local_services.processes import Child, port_is_free, stop, w
 from tests.support.checkout import copy_checkout, developers_shell
 from tests.support.factories import PASSWORD
 from tests.support.paths import ROOT
-from tests.support.processes import Inbox, eventually, free_port, smtp_server
+from tests.support.processes import eventually, free_port, smtp_server
 from tests.support.supervisor import TIMEOUT
 
 EMAIL = "ona@example.org"
@@ -23,11 +23,6 @@ EMAIL = "ona@example.org"
 def documented_block(language):
     section = (ROOT / "CONTRIBUTING.md").read_text().partition("## Without make")[2]
     return re.search(rf"```{language}\n(.*?)```", section, re.S)[1]
-
-
-@pytest.fixture
-def inbox():
-    return Inbox()
 
 
 @pytest.fixture

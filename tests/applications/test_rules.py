@@ -14,7 +14,8 @@ from applications.models.rule import MAJORITIES, QUORUMS
 from applications.questions.rules import NamedRule, build_rule
 from applications.questions.wording import describe_what_it_takes
 from tests.support.applications import reference_count
-from tests.support.applications.questions import in_days, opened
+from tests.support.applications.questions import opened
+from tests.support.clock import in_days
 
 SIZES = (*range(1, 8), 24, 300)
 

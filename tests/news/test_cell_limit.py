@@ -6,9 +6,10 @@ from django.db import transaction
 from cluster_portal.base.database import lock_table
 from news.models import Post, Proposal
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.news.posts import invitation
-from tests.support.news.proposals.proposing import NEW, NEWS, client_of, editor_of
+from tests.support.news.proposals.proposing import NEW, NEWS, editor_of
 
 pytestmark = pytest.mark.django_db
 
@@ -36,7 +37,7 @@ OVERSIZE = {
 
 @pytest.fixture
 def author():
-    return client_of(editor_of(factories.member()))
+    return browser_of(editor_of(factories.member()))
 
 
 @pytest.mark.parametrize("name", OVERSIZE)
@@ -55,7 +56,7 @@ def test_the_limit_applies_to_the_editors_html(author, columns, status):
 
 
 def test_the_page_that_refuses_an_applicant_builds_no_table(applicant):
-    answer = client_of(applicant).post(NEW, NEWS | {"body": FOUR_TABLES})
+    answer = browser_of(applicant).post(NEW, NEWS | {"body": FOUR_TABLES})
     assert (answer.status_code, "|-" * 240 in answer.text) == (403, True)
 
 

@@ -4,7 +4,6 @@ The secrets are in members-only posts, documents, contacts, registrations, answe
 who may know a secret must find it, which proves that the crawler would notice a leak.
 """
 
-import logging
 import re
 from typing import NamedTuple
 
@@ -30,7 +29,7 @@ from tests.support.news.answers import link, logged_in
 from tests.support.news.crawler import KEYS, crawl, read
 from tests.support.news.proposals.factories import picture, proposal
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("unlogged_refusals")]
 
 # All secret words begin alike. The first query finds them by their beginning, and the second invites a spelling
 # correction. A page that only repeats a query therefore shows no secret.
@@ -217,12 +216,6 @@ def create_portal():
 def portal(module_rows):
     with module_rows():
         return create_portal()
-
-
-@pytest.fixture(autouse=True)
-def no_words_on_refusals(caplog):
-    """Silence the log of refused requests, which takes longer than refusing them."""
-    caplog.set_level(logging.ERROR, "django.request")
 
 
 def pages_of(who, portal):

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 import time_machine
 from django.utils import timezone
@@ -36,3 +36,7 @@ def stopped_clock() -> Iterator[Clock]:
     """Stop the clock for a block, as in a module's fixture. A test asks for the fixture `clock` instead."""
     with time_machine.travel(timezone.now().isoformat(), tick=False) as traveller:
         yield Clock(traveller)
+
+
+def in_days(days: int) -> date:
+    return timezone.localdate() + timedelta(days=days)

@@ -9,7 +9,7 @@ from django.urls import reverse
 from cluster_portal.desk.navigation import build_menu
 from cluster_portal.desk.rows import Row
 from cluster_portal.desk.to_do import ToDo
-from members.models import User
+from members.models import Member, User
 
 HOUSEKEEPING = "/admin/?show=housekeeping"
 
@@ -31,3 +31,7 @@ def waits(client: Client) -> dict[str, list[str]]:
 def shown(rows: Iterable[Row | ToDo]) -> list[tuple[str, str]]:
     """Return the title and the grey line of each row of the start page, with ordinary spaces."""
     return [(str(row.title), " ".join(row.subtitle.split())) for row in rows]
+
+
+def overview_url(member: Member) -> str:
+    return reverse("admin:members_member_overview", args=[member.pk])

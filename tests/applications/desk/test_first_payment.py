@@ -26,7 +26,8 @@ from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
 from tests.support.applications.own_questions import ask
-from tests.support.applications.terms import answer, logged_in, set_terms, take
+from tests.support.applications.terms import answer, set_terms, take
+from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.fees import statement_review as review
 from tests.support.forms import filled_in
@@ -144,7 +145,7 @@ def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(appl
 
     FeeSettings.objects.update(entry_fee=400)
     assert listed(desk) == [("Alfa", ["300", "€"], [url(application)])]
-    assert listed(logged_in(factories.person(is_staff=True, desk_areas=["fees"]))) == [("Alfa", ["300", "€"], [])]
+    assert listed(browser_of(factories.person(is_staff=True, desk_areas=["fees"]))) == [("Alfa", ["300", "€"], [])]
     take(desk, application, "admit", **ARRIVED)
     assert listed(desk) == []
 
@@ -263,7 +264,7 @@ def test_a_returning_members_booked_money_is_shown_and_covers_its_fees(applicati
 
 def test_staff_without_fees_record_no_money_and_leave_a_task(application, coordinator, credit):
     answer(application, has_paid="on")
-    colleague = logged_in(factories.person(is_staff=True, desk_areas=["applications"]))
+    colleague = browser_of(factories.person(is_staff=True, desk_areas=["applications"]))
     assert 'name="paid"' not in colleague.get(url(application, "admit")).text
     take(colleague, application, "admit", **ARRIVED)
     assert not Payment.objects.exists()
@@ -273,8 +274,8 @@ def test_staff_without_fees_record_no_money_and_leave_a_task(application, coordi
 def test_the_verbs_let_only_staff_of_fees_change_money(application, credit):
     large = FeeClass.objects.create(name_lt="Dideli", amount=2400)
     colleague = factories.person(is_staff=True, desk_areas=["applications"])
-    assert 'name="amount"' not in logged_in(colleague).get(url(application, "send_terms")).text
-    assert 'name="fee_class"' not in logged_in(colleague).get(url(application, "admit")).text
+    assert 'name="amount"' not in browser_of(colleague).get(url(application, "send_terms")).text
+    assert 'name="fee_class"' not in browser_of(colleague).get(url(application, "admit")).text
     with pytest.raises(Refused):
         admission.admit(application, colleague, paid=Decimal(300))
     with pytest.raises(Refused):

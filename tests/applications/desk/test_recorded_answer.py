@@ -6,7 +6,8 @@ from django.urls import reverse
 
 from applications.workflow import balloting, joining
 from tests.support import factories
-from tests.support.applications.terms import WORD, logged_in, pdf, take
+from tests.support.applications.terms import WORD, pdf, take
+from tests.support.clients import browser_of
 from tests.support.uploads import PDF
 
 pytestmark = pytest.mark.django_db
@@ -22,7 +23,7 @@ def test_the_voters_see_the_files(desk, asked, coordinator, founders):
     take(desk, asked, "record_answer", answer="Atsiuntė el. paštu.", documents=files)
     assert [name.split()[0] for name in asked.revisions.latest("number").files] == ["Balansas.pdf", "Planas.docx"]
     balloting.open_voting(asked, coordinator)
-    voter = logged_in(founders[0].voter)
+    voter = browser_of(founders[0].voter)
     ballot = voter.get(reverse("ballots:detail", args=[asked.pk])).text
     for file, content in zip(asked.attachments.all(), [PDF, WORD], strict=True):
         assert file.get_absolute_url() in ballot

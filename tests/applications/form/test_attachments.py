@@ -15,18 +15,14 @@ from applications.workflow import balloting, joining
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.own_questions import save_section
-from tests.support.applications.terms import logged_in, take
+from tests.support.applications.terms import take
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.paths import CASES
 from tests.support.uploads import PDF, locked_pdf, png_bomb
 
 pytestmark = pytest.mark.django_db
 HTML = b"<!DOCTYPE html><script>alert(1)</script>"
-
-
-@pytest.fixture
-def draft(applicant):
-    return factories.application(applicant)
 
 
 @pytest.fixture
@@ -318,7 +314,7 @@ def test_the_logo_shows_in_the_previews_and_is_published_on_admission(draft, des
     assert list(refused.context["form"].errors) == ["logo"]
     assert (draft.name, kept(draft)) == ("Gama", ["ženklas.png"])
     for name in ("review", "preview"):
-        page = logged_in(draft.applicant).get(reverse(f"applications:{name}", args=[draft.pk]))
+        page = browser_of(draft.applicant).get(reverse(f"applications:{name}", args=[draft.pk]))
         assert f'class="logo" src="{draft.logo_file.get_absolute_url()}"' in page.text
     meetings.adopt()
     meetings.decide(joining.submit(draft, draft.applicant), coordinator)

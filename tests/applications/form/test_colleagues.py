@@ -14,32 +14,22 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative, User
 from members.people.invitations import submit_access_request
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 
-def browser(person: User) -> Any:
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
-@pytest.fixture
-def draft(applicant) -> Application:
-    return factories.application(applicant)
-
-
 def invited(draft: Application, role: str, email: str = "", **fields: Any) -> User:
     """Invite a colleague to the draft, accept the invitation, and return the user."""
     person = factories.person(email or None, **fields)
     page = reverse("applications:colleagues", args=[draft.pk])
-    assert browser(draft.applicant).post(page, {"email": person.email, "role": role}).url == page
+    assert browser_of(draft.applicant).post(page, {"email": person.email, "role": role}).url == page
     mail = require_not_none(OutgoingMail.objects.filter(to=person.email).order_by("pk").last())
     path = require_not_none(re.search(r"https?://[^/]+(\S*/(?:kvietimas|invitation)/\S+/)", mail.text))[1]
     name = {"first_name": "Petras", "last_name": "Petraitis"}
-    assert browser(person).post(path, name).url.endswith(f"/{draft.pk}/")
+    assert browser_of(person).post(path, name).url.endswith(f"/{draft.pk}/")
     return person
 
 
@@ -62,7 +52,7 @@ def test_an_invitation_begins_with_a_role_and_without_one_is_refused_with_what_w
     alfa = factories.member("Alfa")
     Representative.objects.create(member=alfa, user=draft.applicant, role="owner")
     for page in (reverse("applications:colleagues", args=[draft.pk]), reverse("organisation-people", args=["alfa"])):
-        client = browser(draft.applicant)
+        client = browser_of(draft.applicant)
         assert client.get(page).context["form"]["role"].value() == "editor"
         refused = client.post(page, {"email": "petras@example.org", **role})
         assert refused.status_code == 422
@@ -76,7 +66,7 @@ def form_of(client: Client, page: str) -> dict[str, Any]:
 
 
 def test_an_editor_fills_in_and_only_the_applicant_submits(draft, applicant):
-    editor = browser(invited(draft, "editor"))
+    editor = browser_of(invited(draft, "editor"))
     page = reverse("applications:section", args=[draft.pk, "organisation"])
     assert editor.post(page, {**form_of(editor, page), "address": "Nauja g. 1"}).status_code == 302
     draft.refresh_from_db()
@@ -90,13 +80,13 @@ def test_an_editor_fills_in_and_only_the_applicant_submits(draft, applicant):
     assert editor.post(reverse("applications:withdraw", args=[draft.pk])).status_code == 302
     draft.refresh_from_db()
     assert (draft.status, draft.consented_at) == ("draft", None)
-    assert browser(applicant).post(review, {"consent": "on"}).status_code == 302
+    assert browser_of(applicant).post(review, {"consent": "on"}).status_code == 302
     draft.refresh_from_db()
     assert draft.status == "submitted"
 
 
 def test_a_viewer_sees_and_changes_nothing(draft):
-    viewer = browser(invited(draft, "viewer"))
+    viewer = browser_of(invited(draft, "viewer"))
     assert viewer.get(draft.get_absolute_url()).status_code == 200
     assert str(draft) in viewer.get("/prasymai/").content.decode()
     page = reverse("applications:section", args=[draft.pk, "organisation"])
@@ -111,7 +101,7 @@ def test_a_viewer_sees_and_changes_nothing(draft):
 
 
 def test_only_the_applicant_answers_the_coordinator(draft, applicant, coordinator):
-    editor = browser(invited(draft, "editor"))
+    editor = browser_of(invited(draft, "editor"))
     joining.submit(draft, applicant)
     joining.request_information(draft, coordinator, "Kiek turite darbuotojų?")
     assert 'name="answer"' not in editor.get(draft.get_absolute_url()).content.decode()
@@ -125,12 +115,12 @@ def test_whoever_is_sent_away_or_leaves_sees_nothing_more(draft, applicant):
     other = invited(draft, "viewer")
     for person, by in ((one, applicant), (other, other)):
         right = Colleague.objects.of(person).get()
-        stranger = browser(factories.person())
+        stranger = browser_of(factories.person())
         revoke = reverse("applications:colleague-revoke", args=[draft.pk, right.pk])
         assert stranger.post(revoke).status_code == 404
-        assert browser(by).post(revoke).status_code == 302
-        assert browser(person).get(draft.get_absolute_url()).status_code == 404
-        assert draft.get_absolute_url() not in browser(person).get("/prasymai/").content.decode()
+        assert browser_of(by).post(revoke).status_code == 302
+        assert browser_of(person).get(draft.get_absolute_url()).status_code == 404
+        assert draft.get_absolute_url() not in browser_of(person).get("/prasymai/").content.decode()
     assert not Colleague.objects.filter(revoked_at=None).exists()
 
 
@@ -138,18 +128,18 @@ def test_a_colleague_cannot_send_another_away(draft):
     one = invited(draft, "editor")
     other = invited(draft, "viewer")
     right = Colleague.objects.of(other).get()
-    assert browser(one).post(reverse("applications:colleague-revoke", args=[draft.pk, right.pk])).status_code == 403
+    assert browser_of(one).post(reverse("applications:colleague-revoke", args=[draft.pk, right.pk])).status_code == 403
     assert Colleague.objects.of(other).exists()
 
 
 def test_another_invitation_changes_the_role(draft):
     person = invited(draft, "viewer", "petras@example.org")
     page = reverse("applications:colleagues", args=[draft.pk])
-    browser(draft.applicant).post(page, {"email": person.email, "role": "editor"})
+    browser_of(draft.applicant).post(page, {"email": person.email, "role": "editor"})
     mail = require_not_none(
         OutgoingMail.objects.filter(to=person.email, key__startswith="colleague:").order_by("pk").last()
     )
-    browser(person).post(require_not_none(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1])
+    browser_of(person).post(require_not_none(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1])
     assert Colleague.objects.of(person).get().role == "editor"
 
 
@@ -157,18 +147,18 @@ def test_another_invitation_changes_the_role(draft):
 def test_the_history_says_who_changed_which_fields(draft, applicant):
     editor = invited(draft, "editor", "petras@example.org")
     for person, changed in ((applicant, {"address": "Kita g. 2"}), (editor, {"address": "Nauja g. 1"})):
-        client = browser(person)
+        client = browser_of(person)
         page = reverse("applications:section", args=[draft.pk, "organisation"])
         client.post(page, {**form_of(client, page), **changed})
         client.post(page, {**form_of(client, page), **changed})  # The repeated request changes nothing.
-    client = browser(editor)
+    client = browser_of(editor)
     page = reverse("applications:section", args=[draft.pk, "activity"])
     client.post(page, {**form_of(client, page), "summary_lt": "Kita santrauka.", "areas": [draft.areas.all()[0].pk]})
     assert [(edit.person, str(edit)) for edit in draft.edits.all()] == [
         (editor, "adresas, interesai klasteryje, santrauka (lietuviškai)"),
         (applicant, "adresas"),
     ]
-    assert "petras@example.org" in browser(applicant).get(f"/prasymai/{draft.pk}/kolegos/").content.decode()
+    assert "petras@example.org" in browser_of(applicant).get(f"/prasymai/{draft.pk}/kolegos/").content.decode()
 
 
 @pytest.mark.slow
@@ -190,13 +180,13 @@ def test_a_colleague_asks_for_access_and_the_applicant_gives_it(applicant, coord
     asked = submit_access_request(
         ApplicationAccessRequest(person=person, organisation=application, asked_for="301844044")
     )
-    assert "Slaptas" not in browser(person).get(asked.get_absolute_url()).content.decode()
-    assert browser(person).get(application.get_absolute_url()).status_code == 404
-    assert browser(applicant).post(asked.get_absolute_url(), {"role": "viewer"}).status_code == 302
-    assert browser(person).get(application.get_absolute_url()).status_code == 200
+    assert "Slaptas" not in browser_of(person).get(asked.get_absolute_url()).content.decode()
+    assert browser_of(person).get(application.get_absolute_url()).status_code == 404
+    assert browser_of(applicant).post(asked.get_absolute_url(), {"role": "viewer"}).status_code == 302
+    assert browser_of(person).get(application.get_absolute_url()).status_code == 200
     User.objects.filter(pk=applicant.pk).update(is_active=False)
     other = submit_access_request(
         ApplicationAccessRequest(person=factories.person(), organisation=application, asked_for="301844044")
     )
     assert ApplicationAccessRequest.waiting_for_coordinator().get() == other
-    assert "applications-access" in waits(browser(coordinator))
+    assert "applications-access" in waits(browser_of(coordinator))

@@ -5,10 +5,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from lxml import html
 
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
-from tests.support import factories
 from tests.support.applications.desk import url
 from tests.support.applications.own_questions import ask, save_section, submit
-from tests.support.applications.terms import WORD, logged_in, pdf
+from tests.support.applications.terms import WORD, pdf
+from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.uploads import PDF, open_xml, zipped
 
@@ -18,11 +18,6 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def field():
     return ask("document").field_name
-
-
-@pytest.fixture
-def draft(applicant):
-    return factories.application(applicant)
 
 
 def kept(draft):
@@ -68,7 +63,7 @@ def test_a_file_with_macros_is_refused_and_costs_no_other_file_or_tick(draft, fi
     ids=["docx", "xlsx", "odt"],
 )
 def test_an_office_file_is_taken_only_as_an_answer_and_is_downloaded(draft, field, name, content):
-    client = logged_in(draft.applicant)
+    client = browser_of(draft.applicant)
     save_section(draft, "questions", {field: SimpleUploadedFile(name, content)})
     client.post(f"/prasymai/{draft.pk}/attachments/", {"file": SimpleUploadedFile(name, content)})
     response = client.get(draft.attachments.get().get_absolute_url())
@@ -76,6 +71,6 @@ def test_an_office_file_is_taken_only_as_an_answer_and_is_downloaded(draft, fiel
 
 
 def test_the_file_picker_offers_what_is_taken(draft, field):
-    page = html.fromstring(logged_in(draft.applicant).get(f"/prasymai/{draft.pk}/questions/").text)
+    page = html.fromstring(browser_of(draft.applicant).get(f"/prasymai/{draft.pk}/questions/").text)
     [accept] = page.xpath("//input[@multiple]/@accept")
     assert {".bdoc", ".docx", ".xlsx", ".ods", ".jpg"} <= set(accept.split(","))

@@ -17,7 +17,8 @@ from applications.workflow import balloting, joining
 from tests.support import factories
 from tests.support.applications.desk import url
 from tests.support.applications.own_questions import QUESTIONS, WORDS, ask, save_section, submit
-from tests.support.applications.terms import logged_in, pdf
+from tests.support.applications.terms import pdf
+from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.pdf import text as pdf_text
 from tests.support.uploads import PDF, jpeg
@@ -30,11 +31,6 @@ GIVEN = ["Alfa ir Beta", "1–5 mln. €", True, "išrašas.pdf"]
 def names():
     """Ask a required question of each kind, and return the names of their fields by kind."""
     return {kind: ask(kind).field_name for kind in WORDS}
-
-
-@pytest.fixture
-def draft(applicant):
-    return factories.application(applicant)
 
 
 def answer_all(draft, names, **changes):
@@ -56,7 +52,7 @@ def change_every_question():
 
 def test_without_questions_nothing_mentions_them(draft, desk, coordinator):
     ask("text", is_asked=False)
-    client = logged_in(draft.applicant)
+    client = browser_of(draft.applicant)
     review = client.get(save_section(draft, "activity", {}).url)
     assert "4 žingsnis iš 4" in review.text
     pages = [review, client.get(f"/prasymai/{draft.pk}/questions/", follow=True)]
@@ -69,7 +65,7 @@ def test_without_questions_nothing_mentions_them(draft, desk, coordinator):
 def test_even_optional_questions_are_a_step_but_block_nothing(draft):
     for kind in WORDS:
         ask(kind, is_required=False)
-    assert "4 žingsnis iš 5" in logged_in(draft.applicant).get(save_section(draft, "activity", {}).url).text
+    assert "4 žingsnis iš 5" in browser_of(draft.applicant).get(save_section(draft, "activity", {}).url).text
     assert save_section(draft, "questions", {}).url.endswith("/review/")
     assert save_section(draft, "activity", {}).url.endswith("/review/")
     assert submit(draft).status_code == 302
@@ -104,7 +100,7 @@ def test_a_document_is_kept_replaced_and_removed_but_not_by_the_autosave(draft, 
 
 
 def test_two_people_keep_each_others_answers_and_are_told_of_a_clash(draft, names):
-    client = logged_in(draft.applicant)
+    client = browser_of(draft.applicant)
     path = f"/prasymai/{draft.pk}/questions/"
     opened_before = filled_in(client.get(path), "seen") | {"later": "1"}
     save_section(draft, "questions", {names["text"]: "Alfa"})
@@ -139,7 +135,7 @@ def test_applying_again_copies_only_texts_and_an_erased_document_keeps_its_name(
     submit(draft)
     joining.withdraw(draft, draft.applicant).attachments.all().delete()
     assert values(draft) == GIVEN
-    logged_in(draft.applicant).post(f"/prasymai/naujas/?from={draft.pk}", {"later": "1"})
+    browser_of(draft.applicant).post(f"/prasymai/naujas/?from={draft.pk}", {"later": "1"})
     assert values(draft.applicant.applications.get(status="draft")) == ["Alfa ir Beta", "", "", ""]
 
 
@@ -175,7 +171,7 @@ def test_voters_and_the_desk_read_the_answers_as_text(draft, names, desk, coordi
     ballot = balloting.open_voting(draft, coordinator).ballot
     paths = {
         desk: url(draft, "overview"),
-        logged_in(founders[1].voter): reverse("ballots:detail", args=[draft.pk]),
+        browser_of(founders[1].voter): reverse("ballots:detail", args=[draft.pk]),
         Client(): VoteLink.make(ballot, founders[0], founders[0].voter).path,
     }
     for reader, path in paths.items():
@@ -190,7 +186,7 @@ def test_voters_and_the_desk_read_the_answers_as_text(draft, names, desk, coordi
 def test_documents_and_the_logo_do_not_count_as_attachments(draft, names, settings):
     settings.ATTACHMENTS_MAX = 1
     save_section(draft, "organisation", {"logo": jpeg("red")})
-    logged_in(draft.applicant).post(f"/prasymai/{draft.pk}/attachments/", {"file": pdf()})
+    browser_of(draft.applicant).post(f"/prasymai/{draft.pk}/attachments/", {"file": pdf()})
     answer_all(draft, names)
     assert [file.role for file in draft.attachments.all()] == ["logo", "submitted", "answer"]
 

@@ -21,6 +21,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
 from tests.support import factories
+from tests.support.clients import log_in
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
@@ -37,10 +38,6 @@ def clarified(applicant, coordinator):
     application.areas.set(Area.objects.all()[:1])
     Attachment.objects.create(application=application, name="planas.pdf", content_type="application/pdf", size=4)
     return joining.resubmit(application, applicant, "Laivams.")
-
-
-def log_in(client, person):
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
 
 
 def test_what_was_submitted_stays_as_it_was(clarified):

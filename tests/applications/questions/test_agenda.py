@@ -16,16 +16,8 @@ from applications.workflow.voting import cast_vote, object_to_vote, record_votes
 from cluster_portal.mail.models import Wording
 from members.privacy.download import read_tables, tables_as_dict
 from tests.support import factories, pdf
-from tests.support.applications.questions import (
-    AGENDA,
-    closed,
-    emails,
-    in_days,
-    link_in,
-    marked,
-    member_with_owner,
-    opened,
-)
+from tests.support.applications.questions import AGENDA, closed, emails, link_in, marked, member_with_owner, opened
+from tests.support.clock import in_days
 from tests.support.forms import filled_in
 
 pytestmark = pytest.mark.django_db

@@ -23,15 +23,8 @@ from members.people.changes import PeopleChange
 from members.people.entered import EnteredPerson
 from members.privacy.erasure import anonymise
 from tests.support import factories
-from tests.support.applications.questions import (
-    closed,
-    emails,
-    in_days,
-    link_in,
-    member_with_owner,
-    opened,
-    recipients,
-)
+from tests.support.applications.questions import closed, emails, link_in, member_with_owner, opened, recipients
+from tests.support.clock import in_days
 from tests.support.members.privacy import ADDRESS, NAME, downloaded, named_in
 
 pytestmark = pytest.mark.django_db

@@ -9,15 +9,8 @@ from applications.models import Minutes, Question, Vote
 from applications.questions.workflow import ask_again
 from applications.workflow import balloting, voting
 from tests.support import factories
-from tests.support.applications.questions import (
-    closed,
-    emails,
-    in_days,
-    link_in,
-    member_with_owner,
-    opened,
-    reach_deadline,
-)
+from tests.support.applications.questions import closed, emails, link_in, member_with_owner, opened, reach_deadline
+from tests.support.clock import in_days
 from tests.support.processes import after
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]

@@ -20,15 +20,10 @@ from members.people.contact_persons import invite_contacts
 from members.people.entered import EnteredPerson
 from members.people.invitations import describe_why_invalid, make_invitation_token
 from tests.support import factories
-from tests.support.applications.questions import closed, emails, in_days, link_in, member_with_owner, opened, recipients
+from tests.support.applications.questions import CONTACT, closed, emails, link_in, member_with_owner, opened, recipients
+from tests.support.clock import in_days
 
 pytestmark = pytest.mark.django_db
-CONTACT = "info@alfa.example"
-
-
-@pytest.fixture
-def alfa():
-    return factories.member("Alfa", contact_email=CONTACT)
 
 
 def record_paper_vote(question, member, by):

@@ -26,7 +26,8 @@ from members.desk.steps import apply_step_by_kind
 from members.models import Member, MemberInvitation, User
 from members.privacy.erasure import anonymise
 from tests.support import factories
-from tests.support.applications.questions import closed, emails, in_days, member_with_owner, opened, pdf
+from tests.support.applications.questions import closed, emails, member_with_owner, opened, pdf
+from tests.support.clock import in_days
 
 pytestmark = pytest.mark.django_db
 

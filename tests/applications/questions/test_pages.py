@@ -17,6 +17,7 @@ from members.models import Member
 from members.people.invitations import make_invitation_token
 from tests.support import factories
 from tests.support.applications import questions
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.news.access import represent
 from tests.support.processes import after
@@ -45,14 +46,8 @@ def question(coordinator, alfa, beta):
     return questions.opened(coordinator, text="Patvirtinti <b>viską</b>.", files=[questions.pdf()])
 
 
-def browser(user):
-    client = Client()
-    client.force_login(user)
-    return client
-
-
 def read(user, path):
-    response = browser(user).get(path)
+    response = browser_of(user).get(path)
     assert response.status_code == 200
     return markup(response)
 
@@ -151,7 +146,7 @@ def test_a_late_vote_is_refused_with_the_reason_and_the_typed_text(client, quest
     by_link = client.post(path, VOTE)
     assert by_link.status_code == 410
     assert "Patvirtinti" not in by_link.text
-    for response in (by_link, browser(alfa.owner).post(paper_of(question, alfa), VOTE)):
+    for response in (by_link, browser_of(alfa.owner).post(paper_of(question, alfa), VOTE)):
         assert why in response.text
         assert "Mano<br>pastaba" in response.text
         assert (question.title in response.text) == (why != "nebegalite balsuoti")
@@ -172,7 +167,7 @@ def test_two_links_of_one_person_work_side_by_side(client, coordinator, alfa):
 def test_a_person_is_asked_for_the_vote_of_each_of_their_members(coordinator, alfa):
     gama = questions.member_with_owner("Gama", alfa.owner)
     question = questions.opened(coordinator)
-    client = browser(alfa.owner)
+    client = browser_of(alfa.owner)
     papers = [paper_of(question, alfa), paper_of(question, gama)]
     for number, member in enumerate([alfa, gama]):
         for path in (START, LIST):
@@ -188,18 +183,18 @@ def test_a_person_is_asked_for_the_vote_of_each_of_their_members(coordinator, al
 def test_an_editor_and_a_newcomer_find_the_question_and_are_told_why_they_do_not_vote(question, alfa, role):
     person = represent(alfa, "ona", role)
     assert question.title in read(person, START)
-    response = browser(person).get(question.get_absolute_url())
+    response = browser_of(person).get(question.get_absolute_url())
     why = f"balsuoja: {alfa.owner}" if role == "editor" else response.context["right"].obstacle[:15]
     assert why in markup(response)
     assert CHOICES not in response.text
-    assert browser(person).post(paper_of(question, alfa), VOTE).status_code == 422
+    assert browser_of(person).post(paper_of(question, alfa), VOTE).status_code == 422
     assert votes() == {}
 
 
 def test_an_invited_contact_lands_on_the_vote(coordinator):
     member = factories.member("Gama", contact_email="ona@example.org")
     question = questions.opened(coordinator)
-    client = browser(factories.person("ona@example.org", first_name="Ona", last_name="Onaitė"))
+    client = browser_of(factories.person("ona@example.org", first_name="Ona", last_name="Onaitė"))
     invitation = reverse("invitation", args=[make_invitation_token(member.memberinvitations.get())])
     assert paper_of(question, member) in client.post(invitation, follow=True).text
     client.post(paper_of(question, member), VOTE)
@@ -234,14 +229,14 @@ def test_a_later_member_reads_the_repetition_and_its_file_but_not_the_first_vote
     assert second in read(alfa.owner, first)
     assert [first in read(member.owner, second) for member in (alfa, later)] == [True, False]
     file = reverse("ballots:question-file", args=[repetition.pk, question.files.get().pk])
-    assert browser(later.owner).get(file).getvalue().startswith(b"%PDF")
+    assert browser_of(later.owner).get(file).getvalue().startswith(b"%PDF")
 
 
 def test_the_list_opens_with_the_first_question_and_shows_applications_only_to_voters(
     founders, applicant, coordinator, alfa
 ):
     application = factories.voting(applicant, coordinator)
-    assert [browser(user).get(LIST).status_code for user in (alfa.owner, coordinator)] == [403, 403]
+    assert [browser_of(user).get(LIST).status_code for user in (alfa.owner, coordinator)] == [403, 403]
     assert LIST not in read(alfa.owner, START)
     question = questions.opened(coordinator)
     pages = [read(user, LIST) for user in (alfa.owner, coordinator, founders[0].voter)]
@@ -257,13 +252,13 @@ def test_staff_pass_the_checks_of_the_desk_first(question, coordinator, monkeypa
         reverse("ballots:question-file", args=[question.pk, question.files.get().pk]),
         reverse("ballots:question-minutes", args=[question.pk, "a.pdf"]),
     ]
-    assert {browser(coordinator).get(path).status_code for path in paths} == {418}
+    assert {browser_of(coordinator).get(path).status_code for path in paths} == {418}
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("identity_read_once")
 def test_the_queries_do_not_grow_with_members_votes_and_past_questions(coordinator, alfa):
-    client = browser(alfa.owner)
+    client = browser_of(alfa.owner)
     client.get(START)
 
     def count_queries(new_members):

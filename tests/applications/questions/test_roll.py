@@ -18,22 +18,10 @@ from members.people.invitations import (
     save_and_send_invitation,
 )
 from tests.support import factories
-from tests.support.applications.questions import (
-    emails,
-    in_days,
-    link_in,
-    member_with_owner,
-    opened,
-    recipients,
-)
+from tests.support.applications.questions import CONTACT, emails, link_in, member_with_owner, opened, recipients
+from tests.support.clock import in_days
 
 pytestmark = pytest.mark.django_db
-CONTACT = "info@alfa.example"
-
-
-@pytest.fixture
-def alfa():
-    return factories.member("Alfa", contact_email=CONTACT)
 
 
 def appoint(member, address, by, role="owner", **change):

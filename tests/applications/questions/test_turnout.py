@@ -7,7 +7,8 @@ from applications.questions.workflow import cancel_question
 from applications.workflow.balloting import extend_voting
 from applications.workflow.voting import cast_vote
 from cluster_portal.mail.models import OutgoingMail
-from tests.support.applications.questions import in_days, member_with_owner, opened
+from tests.support.applications.questions import member_with_owner, opened
+from tests.support.clock import in_days
 from tests.support.desk_pages import waits
 
 pytestmark = pytest.mark.django_db

@@ -21,7 +21,6 @@ from tests.support import factories
 from tests.support.applications.questions import (
     closed,
     emails,
-    in_days,
     link_in,
     member_with_owner,
     opened,
@@ -29,6 +28,7 @@ from tests.support.applications.questions import (
     reach_deadline,
     recipients,
 )
+from tests.support.clock import in_days
 
 pytestmark = pytest.mark.django_db
 

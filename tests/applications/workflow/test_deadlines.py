@@ -17,6 +17,7 @@ from applications.models.application import end_of_day
 from applications.workflow import balloting, voting
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
+from tests.support.applications.ballots import cast_votes, status_of
 from tests.support.clock import stopped_clock
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("submitted")]
@@ -39,10 +40,6 @@ def opened(clock, submitted, coordinator):
         return balloting.open_voting(submitted, coordinator)
 
     return at
-
-
-def status_of(application):
-    return Application.objects.get(pk=application.pk).status
 
 
 def reminders():
@@ -135,11 +132,6 @@ def test_what_the_deadline_of_31_december_closes_bears_its_day(clock, opened, ap
 # Closing by the scheduled task
 
 
-def votes(application, founders, choices):
-    for founder, choice in zip(founders, choices.split(), strict=False):
-        voting.cast_vote(application, founder.voter, choice)
-
-
 @pytest.mark.parametrize(
     ("choices", "status"),
     [
@@ -152,7 +144,7 @@ def votes(application, founders, choices):
 )
 def test_at_the_deadline_the_votes_there_are_decide(clock, opened, founders, choices, status):
     application = opened(2027, 3, 20, 12, 0)
-    votes(application, founders, choices)
+    cast_votes(application, founders, choices)
     clock.set(2027, 4, 3, 23, 0)
     assert tasks.close_due_ballots() == 0
     assert status_of(application) == Status.VOTING
@@ -198,7 +190,7 @@ def test_one_broken_ballot_does_not_hold_up_the_others(clock, opened, coordinato
 
 def test_those_are_reminded_who_have_not_voted_seven_days_and_one_day_before(clock, opened, founders):
     application = opened(2027, 3, 20, 23, 30)  # It closes on 3 April, after summer time has begun.
-    votes(application, founders, "for against")
+    cast_votes(application, founders, "for against")
     voting.recuse(application, founders[2].voter, "competitor")
     voting.record_votes(
         application, factories.person(is_staff=True), {founders[3]: "abstain"}, date(2027, 3, 19), "Nr. 7"
@@ -307,7 +299,7 @@ def test_no_reminder_of_a_past_morning_follows_an_extension(clock, opened, coord
 
 def test_a_new_round_has_reminders_of_its_own(clock, opened, coordinator, founders):
     application = opened(2027, 5, 1, 10, 0)
-    votes(application, founders, "against against against")
+    cast_votes(application, founders, "against against against")
     clock.set(2027, 5, 10, 10, 0)
     balloting.reopen_voting(application, coordinator, 14, "Paaiškėjo naujų aplinkybių.")  # It now closes on the 24th.
     sent = []
@@ -337,7 +329,7 @@ def test_an_extension_counts_from_the_deadline_ahead(clock, opened, coordinator,
 
 def test_a_lapsed_ballot_is_extended_from_today(clock, opened, coordinator, founders):
     application = opened(2027, 3, 10, 12, 0)  # It closes on 24 March.
-    votes(application, founders, "for")
+    cast_votes(application, founders, "for")
     clock.set(2027, 3, 25, 0, 1)
     assert tasks.close_due_ballots() == 1
     clock.set(2027, 3, 27, 23, 30)
@@ -345,7 +337,7 @@ def test_a_lapsed_ballot_is_extended_from_today(clock, opened, coordinator, foun
     assert ballot.closes_at == datetime(2027, 3, 30, 20, 59, 59, tzinfo=UTC)
     assert (ballot.outcome, ballot.closed_at, ballot.votes.count()) == ("", None, 1)
     clock.set(2027, 3, 30, 23, 0)
-    votes(application, founders[1:], "for for")
+    cast_votes(application, founders[1:], "for for")
     assert status_of(application) == Status.APPROVED
 
 

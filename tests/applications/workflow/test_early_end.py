@@ -16,7 +16,7 @@ from django.utils import timezone, translation
 from applications import tasks
 from applications.emails import email_vote_links
 from applications.exceptions import Refused, VotingClosed
-from applications.models import Application, Ballot, DecisionRule, Status
+from applications.models import Ballot, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import allow_ballot_writes
@@ -26,6 +26,7 @@ from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
+from tests.support.applications.ballots import cast_votes, status_of
 from tests.support.clock import stopped_clock
 from tests.support.markup import markup
 
@@ -50,15 +51,6 @@ def application(clock, opened):
     return deepcopy(opened)
 
 
-def vote(application, founders, choices: str) -> None:
-    for founder, choice in zip(founders, choices.split(), strict=False):
-        voting.cast_vote(application, founder.voter, choice)
-
-
-def status(application) -> str:
-    return Application.objects.get(pk=application.pk).status
-
-
 def mails(kind: str) -> list[str]:
     found = OutgoingMail.objects.filter(key__contains=f":{kind}:").exclude(status="discarded")
     return sorted(found.values_list("to", flat=True))
@@ -66,8 +58,8 @@ def mails(kind: str) -> list[str]:
 
 def test_a_decided_ballot_closes_after_a_day(clock, application, founders):
     assert DecisionRule.current().objection_hours == 24
-    vote(application, founders, "for for for")
-    assert (status(application), application.ballot.closes_early_at) == (Status.VOTING, None)
+    cast_votes(application, founders, "for for for")
+    assert (status_of(application), application.ballot.closes_early_at) == (Status.VOTING, None)
     ballot = Ballot.objects.get()
     assert ballot.closes_early_at == timezone.now() + timedelta(hours=24)
     clock.move(hours=23.9)
@@ -79,25 +71,25 @@ def test_a_decided_ballot_closes_after_a_day(clock, application, founders):
     clock.move(seconds=50)
     assert tasks.close_due_ballots() == 1
     ballot.refresh_from_db()
-    assert (status(application), ballot.closed_at, ballot.closes_early_at) == (Status.APPROVED, end, None)
+    assert (status_of(application), ballot.closed_at, ballot.closes_early_at) == (Status.APPROVED, end, None)
 
 
 def test_a_changed_vote_is_counted_and_opens_the_ballot_again(clock, application, founders):
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     clock.move(hours=20)
     voting.cast_vote(application, founders[2].voter, "against")
     assert Ballot.objects.get().closes_early_at is None
     clock.move(days=3)
-    assert (tasks.close_due_ballots(), status(application)) == (0, Status.VOTING)
-    vote(application, founders[3:], "against against")
+    assert (tasks.close_due_ballots(), status_of(application)) == (0, Status.VOTING)
+    cast_votes(application, founders[3:], "against against")
     clock.move(hours=24)
-    assert (tasks.close_due_ballots(), status(application)) == (1, Status.REJECTED)
+    assert (tasks.close_due_ballots(), status_of(application)) == (1, Status.REJECTED)
 
 
 @pytest.mark.parametrize("what", ["recuse", "take_back"])
 def test_a_recusal_and_a_vote_taken_back_are_counted(clock, application, founders, what):
     """Three of five votes decide the ballot, but two of four or two of five do not."""
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     clock.move(hours=23)
     if what == "recuse":
         voting.recuse(application, founders[0].voter, "competitor")
@@ -108,7 +100,7 @@ def test_a_recusal_and_a_vote_taken_back_are_counted(clock, application, founder
 
 def test_whatever_is_done_in_a_founders_name_leaves_it_the_whole_time(clock, application, coordinator, founders):
     """A last-minute vote by an impostor decides nothing until the founder has had a full day to object."""
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     clock.move(hours=23)
     voting.cast_vote(application, founders[3].voter, "for")
     assert Ballot.objects.get().closes_early_at == timezone.now() + timedelta(hours=24)
@@ -125,10 +117,10 @@ def test_an_application_costs_each_person_few_emails(clock, applicant, coordinat
     ballot = balloting.open_voting(application, coordinator).ballot
     for founder in founders[:2]:
         voting.cast_vote(application, founder.voter, "for", link=VoteLink.make(ballot, founder, founder.voter))
-    vote(application, founders[2:4], "for against")
+    cast_votes(application, founders[2:4], "for against")
     voting.record_votes(application, coordinator, {founders[4]: "for"}, timezone.localdate(), "Nr. 7")
     clock.move(days=1)
-    assert (tasks.close_due_ballots(), status(application)) == (1, Status.APPROVED)
+    assert (tasks.close_due_ballots(), status_of(application)) == (1, Status.APPROVED)
     emails = Counter(OutgoingMail.objects.filter(topic=application.topic).values_list("to", flat=True))
     receipts = (1, 1, 0, 0, 1)
     expected = {founder.voter.email: 2 + one for founder, one in zip(founders, receipts, strict=True)}
@@ -137,7 +129,7 @@ def test_an_application_costs_each_person_few_emails(clock, applicant, coordinat
 
 def test_the_early_end_is_never_past_the_deadline(client, clock, application, founders):
     clock.set(2027, 5, 15, 20)
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     ballot = Ballot.objects.get()
     assert ballot.closes_early_at == ballot.closes_at
     client.force_login(founders[4].voter)
@@ -150,23 +142,23 @@ def test_the_early_end_is_never_past_the_deadline(client, clock, application, fo
 def test_without_time_to_object_it_closes_at_once(clock, applicant, coordinator, founders):
     DecisionRule.objects.create(objection_hours=0)
     application = factories.voting(applicant, coordinator)
-    vote(application, founders, "for for for")
-    assert status(application) == Status.APPROVED
+    cast_votes(application, founders, "for for for")
+    assert status_of(application) == Status.APPROVED
 
 
 def test_when_all_have_recused_themselves_one_may_think_better_of_it(clock, application, founders):
     for founder in founders:
         voting.recuse(application, founder.voter, "competitor")
-    assert status(application) == Status.VOTING
+    assert status_of(application) == Status.VOTING
     voting.take_back(application, founders[0].voter)
     assert Ballot.objects.get().closes_early_at is None
     voting.recuse(application, founders[0].voter, "competitor")
     clock.move(hours=24)
-    assert (tasks.close_due_ballots(), status(application)) == (1, Status.LAPSED)
+    assert (tasks.close_due_ballots(), status_of(application)) == (1, Status.LAPSED)
 
 
 def test_the_coordinator_neither_hastens_nor_delays_the_early_end(clock, application, coordinator, founders):
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     for step in (
         lambda: balloting.close_voting(application, coordinator),
         lambda: balloting.extend_voting(application, coordinator, 7, "Ne visi spėjo."),
@@ -179,7 +171,7 @@ def test_the_coordinator_neither_hastens_nor_delays_the_early_end(clock, applica
 
 
 def test_pages_say_when_it_ends(client, clock, application, coordinator, founders):
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     words = "balsavimas baigsis anksčiau: 2027-05-02 10:00"
     for person, address in (
         (founders[4].voter, reverse("ballots:list")),
@@ -200,12 +192,12 @@ def test_the_applicant_sees_nothing_of_an_early_end(client, clock, application, 
 
     before = seen()
     assert "ne ilgiau kaip iki 2027 m." in before.replace("\xa0", " ")
-    vote(application, founders, "against against against")
+    cast_votes(application, founders, "against against against")
     assert seen() == before
     clock.move(hours=24)
     assert seen() == before
     tasks.close_due_ballots()
-    assert (status(application), seen()) == (Status.REJECTED, before)
+    assert (status_of(application), seen()) == (Status.REJECTED, before)
 
 
 # Voters who were appointed meanwhile
@@ -245,7 +237,7 @@ def test_a_founder_whose_call_a_suspension_recalled_is_called_on_its_return(cloc
 
 
 def test_a_ballot_that_looks_decided_in_a_backup_is_not_counted(clock, application, coordinator, founders):
-    vote(application, founders, "for for for")
+    cast_votes(application, founders, "for for for")
     mark_database_as_restored(timezone.now(), is_drill=False)
     clock.move(days=2)
     with pytest.raises(Refused, match="prarasta"):
@@ -288,7 +280,7 @@ def test_the_database_knows_a_share(db, share):
 def test_two_thirds_of_all_decide_on_a_ballot(applicant, coordinator, founders):
     DecisionRule.objects.create(threshold="share_of_entitled", objection_hours=0)
     application = factories.voting(applicant, coordinator)
-    vote(application, founders, "for for for")
-    assert status(application) == Status.VOTING
-    vote(application, founders[3:], "for")
-    assert status(application) == Status.APPROVED
+    cast_votes(application, founders, "for for for")
+    assert status_of(application) == Status.VOTING
+    cast_votes(application, founders[3:], "for")
+    assert status_of(application) == Status.APPROVED

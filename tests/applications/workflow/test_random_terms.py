@@ -24,7 +24,8 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import FeeSettings
 from tests.support import factories
 from tests.support.applications import meetings
-from tests.support.applications.terms import logged_in, pdf, set_terms
+from tests.support.applications.terms import pdf, set_terms
+from tests.support.clients import browser_of
 from tests.support.hostile_values import MORE
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
@@ -78,7 +79,7 @@ class Walk:
         assert self.seen_by_applicant() == before
 
     def seen_by_applicant(self):
-        page = logged_in(self.application.applicant).get(self.application.get_absolute_url())
+        page = browser_of(self.application.applicant).get(self.application.get_absolute_url())
         assert page.status_code == 200
         return re.sub(r'(csrfmiddlewaretoken" value|nonce)="[^"]*"', "", page.text), self.emails.count()
 

@@ -2,11 +2,9 @@
 
 import re
 from datetime import UTC, date, datetime
-from io import StringIO
 
 import pytest
 from django.conf import settings
-from django.core.management import call_command
 from django.urls import reverse
 from django.utils import translation
 
@@ -25,12 +23,6 @@ OTHER_STYLE = re.compile(r".{0,40}(?:\b\d{4}-\d\d-\d\d\b|\b[A-Z][a-z]+\.? \d{1,2
 # Scripts, fields and tag attributes may use machine formats.
 NOT_READ = re.compile(r"<(script|textarea)\b.*?</\1>|<[^>]*>", re.S)
 ATTRIBUTE = re.compile(r'\b(?:datetime|value|min|max)="[^>]*')
-
-
-@pytest.fixture(scope="module")
-def demo(module_rows):
-    with module_rows():
-        call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
 
 
 def _dates_in_other_styles(client, urls):

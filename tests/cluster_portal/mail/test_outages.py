@@ -1,6 +1,5 @@
 """Tests of a mail server that rejects everything: emails stay queued instead of failing, and the desk shows it."""
 
-from collections import Counter
 from datetime import timedelta
 
 import pytest
@@ -13,6 +12,7 @@ from cluster_portal.mail.start_page import delivery_problems
 from cluster_portal.operations.checks import background_work
 from cluster_portal.operations.checks.finding import State
 from tests.support.mail.sink import desk_alarm, queued, state
+from tests.support.mail.waiting import count_by_status
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 FULL_MAILBOX = (
@@ -28,10 +28,6 @@ def no_real_pauses(monkeypatch):
         delivery.time.seconds += max(seconds, 1)
 
     monkeypatch.setattr(delivery.time, "sleep", sleep)
-
-
-def statuses():
-    return Counter(OutgoingMail.objects.values_list("status", flat=True))
 
 
 def wait():
@@ -67,10 +63,10 @@ def test_emails_wait_and_the_cause_is_shown_until_they_leave(sink, settings, ans
     batch(count)
     sink.at_data = answer
     run(4)
-    assert (statuses(), is_reported(answer)) == ({"queued": count}, True)
+    assert (count_by_status(), is_reported(answer)) == ({"queued": count}, True)
     sink.at_data = "250 OK"
     run(count + 1)
-    assert (statuses(), delivery_problems(), background_work.mail().state) == ({"sent": count}, {}, State.OK)
+    assert (count_by_status(), delivery_problems(), background_work.mail().state) == ({"sent": count}, {}, State.OK)
 
 
 @pytest.mark.parametrize("count", [1, 4])
@@ -82,7 +78,11 @@ def test_after_more_than_a_week_one_accepted_email_brings_out_the_rest(sink, set
     batch(count, confidential=True)
     sink.at_data = answer
     run(40, every=timedelta(hours=5))
-    assert (statuses(), is_reported(answer), background_work.mail().state) == ({"queued": count}, True, State.FAULT)
+    assert (count_by_status(), is_reported(answer), background_work.mail().state) == (
+        {"queued": count},
+        True,
+        State.FAULT,
+    )
     assert words in desk_alarm()
     sink.at_data = "250 OK"
     queued("koordinatore@example.org")
@@ -173,7 +173,7 @@ def test_emails_that_are_refused_while_others_leave_fail_in_the_end_and_can_be_s
     assert (Stoppage.objects.count(), is_reported(UNKNOWN)) == (0, True)
     OutgoingMail.objects.update(attempts=delivery.MAX_ATTEMPTS - 1)
     run()
-    assert statuses() == {"sent": 1, "failed": 3}
+    assert count_by_status() == {"sent": 1, "failed": 3}
     sink.refused_recipients = {}
     assert (outbox.resend(OutgoingMail.objects.all()), delivery.deliver_due()) == (3, 3)
 
@@ -228,7 +228,7 @@ def test_an_address_that_is_refused_stops_nothing(sink):
     for number in range(5):
         queued(f"g{number}@example.org")
     delivery.deliver_due()
-    assert (statuses(), BadAddress.objects.count(), Stoppage.objects.count()) == ({"failed": 5}, 5, 0)
+    assert (count_by_status(), BadAddress.objects.count(), Stoppage.objects.count()) == ({"failed": 5}, 5, 0)
 
 
 def test_the_desk_says_that_the_server_takes_nothing_and_why(client, coordinator, sink):

@@ -38,6 +38,7 @@ from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Stoppa
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from tests.support import factories
 from tests.support.broker import REFUSALS, Broker, waits_for_broker
+from tests.support.mail.waiting import count_by_status
 from tests.support.processes import MailServer, broker_at, database_url, eventually, free_port
 
 pytestmark = pytest.mark.slow
@@ -178,7 +179,7 @@ class World:
         """Keep sweeping, as two beat schedulers would, until at most `left` emails are queued or being sent."""
         deadline = time.monotonic() + SECONDS
         while OutgoingMail.objects.filter(status__in=["queued", "sending"]).count() > left:
-            assert time.monotonic() < deadline, statuses()
+            assert time.monotonic() < deadline, count_by_status()
             self.time_passes()
             beats = [threading.Thread(target=self.sweep) for _beat in range(2)]
             for beat in beats:
@@ -288,10 +289,6 @@ def outbox(world, django_db_blocker):
             model.objects.all().delete()
 
 
-def statuses():
-    return Counter(OutgoingMail.objects.values_list("status", flat=True))
-
-
 @pytest.mark.parametrize("seed", range(SCHEDULES))
 def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     rng = random.Random(seed)
@@ -355,7 +352,7 @@ def test_a_worker_outlives_a_broker_that_refuses_to_write(world, outbox):
         with world.broker.refusing(why):
             os.kill(world.worker.pid, signal.SIGCONT)
             eventually(lambda log=log, seen=seen: b"broker lost" in log.read_bytes()[seen:])
-        eventually(lambda number=number: world.sweep() or statuses() == {"sent": number})
+        eventually(lambda number=number: world.sweep() or count_by_status() == {"sent": number})
         assert world.worker.poll() is None
 
 
@@ -369,7 +366,7 @@ def test_a_worker_whose_clock_is_ahead_does_what_the_beat_sends(world, outbox, t
 
     def delivered():
         beat.apply_async(beat.schedule["cluster_portal.mail.tasks.deliver"])
-        return statuses() == {"sent": 1}
+        return count_by_status() == {"sent": 1}
 
     with broker_at(world.broker.url), contextlib.closing(beat):
         eventually(delivered)
@@ -388,7 +385,7 @@ def test_a_worker_outlives_a_broker_that_goes_while_it_holds_what_is_not_due_yet
 
     def delivered():
         world.sweep()
-        return statuses() == {"sent": 1}
+        return count_by_status() == {"sent": 1}
 
     eventually(delivered, 60)
     assert world.worker.poll() is None

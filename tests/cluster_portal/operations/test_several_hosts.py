@@ -26,7 +26,6 @@ from cluster_portal.mail.tasks import deliver
 from members.models import Member, Municipality, Representative, User
 from tests.support import factories
 from tests.support.processes import (
-    Inbox,
     as_the_portal,
     database_url,
     eventually,
@@ -69,11 +68,6 @@ class Host:
         for child in (self.web, self.worker):
             os.killpg(child.process.pid, signal.SIGKILL)
             child.process.wait()
-
-
-@pytest.fixture
-def inbox() -> Inbox:
-    return Inbox()
 
 
 @pytest.fixture

@@ -13,6 +13,7 @@ from members.models import Member, Representative
 from news.models import Post
 from tests.support import factories
 from tests.support.applications import questions
+from tests.support.clients import browser_of
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 
@@ -28,17 +29,11 @@ PUBLIC_PATHS = [
 CSRF_TOKEN = re.compile(r"\b[a-zA-Z0-9]{64}\b")
 
 
-def logged_in(user) -> Client:
-    client = Client()
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def editor_of(member: Member) -> Client:
     """Log in as a new editor of the member, who is listed in the contacts."""
     user = factories.person(in_contacts=True)
     Representative.objects.create(member=member, user=user, role=Representative.Role.EDITOR)
-    return logged_in(user)
+    return browser_of(user)
 
 
 def text(client: Client, path: str) -> str:
@@ -76,8 +71,8 @@ def test_nobody_gets_a_part_that_was_cached_for_another_role_or_language(alfa, c
     visitors = {
         "editor": editor_of(alfa),
         "other member": editor_of(Member.objects.get(name="Beta")),
-        "outsider": logged_in(factories.person()),
-        "coordinator": logged_in(coordinator),
+        "outsider": browser_of(factories.person()),
+        "coordinator": browser_of(coordinator),
         "stranger": Client(),
     }
 
@@ -135,7 +130,7 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
         "/balsavimai/",
         question.get_absolute_url(),
     ]
-    visits = [(member, path) for path in paths] + [(logged_in(coordinator), "/admin/")]
+    visits = [(member, path) for path in paths] + [(browser_of(coordinator), "/admin/")]
     saved: Counter[str] = Counter()
     for client, path in visits:
         # The first visit of a session may write to it.

@@ -18,13 +18,9 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from tests.support import factories, longest_values
 from tests.support.markup import markup
-from tests.support.members.accounts import ASK, ENTER, NEW, by_code, code_for
+from tests.support.members.accounts import ASK, ENTER, NEW, by_code, code_for, is_logged_in
 
 pytestmark = pytest.mark.django_db
-
-
-def is_in(client: Client) -> bool:
-    return client.get(reverse("my-details")).status_code == 200
 
 
 def test_an_address_without_an_account_gets_one_once_the_code_has_come_back(client):
@@ -50,7 +46,7 @@ def test_the_log_in_page_sends_a_code_when_asked_and_on_enter_unless_a_password_
     assert '<button type="submit" name="code"' in page
     assert Client().post(ASK, {"login": applicant.email, "password": "filled in", "code": ""}).url == ENTER
     client.post(ASK, {"login": applicant.email, "password": factories.PASSWORD})
-    assert is_in(client)
+    assert is_logged_in(client)
 
 
 def test_a_refused_password_leaves_one_press_to_a_code(client):
@@ -92,7 +88,7 @@ def test_a_mistyped_address_is_corrected_where_it_was_entered(client):
     assert client.get(ASK).context["form"]["email"].value() == "nauja@exmaple.org"
     client.post(ASK, {"email": NEW})
     assert client.post(ENTER, {"code": code_for(NEW)}).status_code == 302
-    assert is_in(client)
+    assert is_logged_in(client)
 
 
 def test_a_code_typed_wrong_five_times_is_void_and_the_address_stays(client):
@@ -103,7 +99,7 @@ def test_a_code_typed_wrong_five_times_is_void_and_the_address_stays(client):
     page = client.get(answers[-1].url)
     assert page.context["form"]["email"].value() == NEW
     client.post(ENTER, {"code": code})
-    assert not is_in(client)
+    assert not is_logged_in(client)
 
 
 def test_a_code_that_is_too_old_says_so_and_the_address_stays(client, settings):
@@ -141,7 +137,7 @@ def test_another_code_has_its_own_ten_minutes(client, clock, asked_again, entere
     client.post(ENTER, {"action": "resend"})
     clock.move(seconds=entered)
     client.post(ENTER, {"code": code_for(NEW)})
-    assert is_in(client) is gets_in
+    assert is_logged_in(client) is gets_in
 
 
 def test_a_closed_account_gets_neither_in_nor_an_email(client):

@@ -20,7 +20,8 @@ from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import AccountChange, Representative, User
 from members.tasks import forget_account_changes
 from tests.support import factories
-from tests.support.members.accounts import confirm_access, link
+from tests.support.clients import browser_of
+from tests.support.members.accounts import confirm_access, is_logged_in, link
 
 pytestmark = pytest.mark.django_db
 BACKEND = "django.contrib.auth.backends.ModelBackend"
@@ -33,16 +34,6 @@ def person():
     return factories.person(OLD)
 
 
-def logged_in(user: User) -> Client:
-    client = Client()
-    client.force_login(user, backend=BACKEND)
-    return client
-
-
-def is_in(client: Client) -> bool:
-    return client.get(reverse("my-details")).status_code == 200
-
-
 def stop_link(what: str, to: str = OLD) -> str:
     """Return the path of the undo link in the one email that notifies `to` of the change `what`."""
     mail = OutgoingMail.objects.get(to=to, key__contains=f"/{what}:")
@@ -51,7 +42,7 @@ def stop_link(what: str, to: str = OLD) -> str:
 
 def test_a_session_left_open_changes_nothing_of_the_account(person):
     EmailAddress.objects.create(user=person, email="antra@example.org", verified=True)
-    thief = logged_in(person)
+    thief = browser_of(person)
     steps: list[tuple[str, dict[str, str]]] = [
         ("account_email", {"action_add": "", "email": NEW}),
         ("account_email", {"action_primary": "", "email": "antra@example.org"}),
@@ -82,14 +73,14 @@ def test_who_has_just_logged_in_is_not_asked_again_for_five_minutes(client, pers
 def test_who_has_no_password_logs_in_again_before_a_change(person):
     person.set_unusable_password()
     person.save()
-    thief = logged_in(person)
+    thief = browser_of(person)
     for name, data in (("account_email", {"action_add": "", "email": NEW}), ("account_set_password", {})):
         asked = thief.post(reverse(name), data)
         assert asked["Location"].startswith(reverse("log-in-again"))
     assert thief.get(asked["Location"]).status_code == 200
     again = thief.post(asked["Location"])
     assert again["Location"].startswith(reverse("account_request_login_code"))
-    assert not is_in(thief)
+    assert not is_logged_in(thief)
     thief.post(again["Location"], {"email": OLD, "next": reverse("account_set_password")})
     code = require_not_none(re.search(r"^[A-Z0-9]{3,}-?[A-Z0-9]+$", OutgoingMail.objects.get().text, re.M))[0]
     thief.post(reverse("account_confirm_login_code"), {"code": code})
@@ -99,17 +90,17 @@ def test_who_has_no_password_logs_in_again_before_a_change(person):
 
 def test_other_sessions_end_and_the_present_one_stays(person):
     present = Client()
-    other = logged_in(person)
-    stranger = logged_in(factories.person())
+    other = browser_of(person)
+    stranger = browser_of(factories.person())
     waiting = Client()  # This client has requested a log-in code and has not entered it yet.
     waiting.post(reverse("account_request_login_code"), {"email": OLD})
     assert waiting.get(reverse("account_confirm_login_code")).status_code == 200
     confirm_access(present, person)
     present.post(reverse("account_email"), {"action_add": "", "email": NEW})
-    assert [is_in(client) for client in (present, other, stranger)] == [True, False, True]
+    assert [is_logged_in(client) for client in (present, other, stranger)] == [True, False, True]
     assert waiting.get(reverse("account_confirm_login_code")).status_code == 302
     end_sessions(person)
-    assert [is_in(client) for client in (present, stranger)] == [False, True]
+    assert [is_logged_in(client) for client in (present, stranger)] == [False, True]
 
 
 @pytest.fixture
@@ -129,7 +120,7 @@ def taken_over(person):
     passwords = {"password1": "kitas-slenis-77"}
     thief.post(reverse("account_change_password"), {"oldpassword": factories.PASSWORD, **passwords})
     person.refresh_from_db()
-    assert (person.email, person.check_password("kitas-slenis-77"), is_in(thief)) == (NEW, True, True)
+    assert (person.email, person.check_password("kitas-slenis-77"), is_logged_in(thief)) == (NEW, True, True)
     return thief
 
 
@@ -147,7 +138,7 @@ def test_the_address_from_before_takes_the_account_back(taken_over, person, clie
     assert list(EmailAddress.objects.values_list("email", "verified", "primary")) == [(OLD, True, True)]
     assert [factor.data["name"] for factor in Authenticator.objects.all()] == ["Savininko"]
     assert Subscription.objects.get().address == OLD
-    assert not is_in(taken_over)
+    assert not is_logged_in(taken_over)
     changes = {change.what: change.stopped_at is not None for change in AccountChange.objects.all()}
     assert changes == {"email_added": False, "email_changed": True, "email_deleted": True, "password_changed": True}
 

@@ -4,7 +4,6 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from django.test import Client
 from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.timezone import localdate
@@ -14,6 +13,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from members.tasks import end_colleagues
 from tests.support import factories, longest_values
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -21,14 +21,8 @@ PAGE = "/admin/colleagues/"
 EVERYTHING = DeskArea.values
 
 
-def browser(person: User) -> Client:
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def invite(by: User, email: str = "ona@example.org", areas: Any = EVERYTHING, last_day: Any = "") -> Any:
-    return browser(by).post(PAGE, {"email": email, "areas": areas, "last_day": last_day})
+    return browser_of(by).post(PAGE, {"email": email, "areas": areas, "last_day": last_day})
 
 
 def emails() -> set[tuple[str, str]]:
@@ -45,8 +39,8 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
         ("ona@example.org", f"{coordinator} kviečia Jus dirbti koordinatoriaus darbastalyje iki {day}"),
         ("coordinator@example.org", "ona@example.org nuo šiol dirba koordinatoriaus darbastalyje"),
     }
-    assert f"Nariai, Naujienos, iki {today}" in markup(browser(coordinator).get(PAGE))
-    desk = browser(ona)
+    assert f"Nariai, Naujienos, iki {today}" in markup(browser_of(coordinator).get(PAGE))
+    desk = browser_of(ona)
     members = reverse("admin:members_member_changelist")
     assert desk.get(members).status_code == 200
     assert end_colleagues() == 0
@@ -54,7 +48,7 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
     assert (desk.get(members).status_code, ona in staff_with_access()) == (403, False)
     assert end_colleagues() == 1
     LogIn.objects.create(user=ona, client="127.0.0.1", means="password")
-    log = markup(browser(coordinator).get("/admin/log/"))
+    log = markup(browser_of(coordinator).get("/admin/log/"))
     assert f'<option value="{ona.pk}">ona@example.org</option>' in log
     assert "Prisijungta (slaptažodis)" in log
 
@@ -79,10 +73,10 @@ def test_who_has_an_account_keeps_it_and_is_told(coordinator, applicant):
 def test_only_who_leads_for_good_lets_others_in_and_ends_it_at_once(coordinator, applicant):
     deputy = factories.person(is_staff=True, desk_until=localdate())
     assert invite(deputy).status_code == 403
-    assert browser(deputy).post(PAGE, {"end": coordinator.pk}).status_code == 403
-    desk = browser(deputy)
+    assert browser_of(deputy).post(PAGE, {"end": coordinator.pk}).status_code == 403
+    desk = browser_of(deputy)
     assert desk.get("/admin/").status_code == 200
-    assert browser(coordinator).post(PAGE, {"end": deputy.pk}).url == PAGE
+    assert browser_of(coordinator).post(PAGE, {"end": deputy.pk}).url == PAGE
     assert desk.get("/admin/").status_code == 403
 
 
@@ -92,7 +86,7 @@ def test_a_right_that_is_not_the_leads_to_give_is_refused_in_words(coordinator):
     for person, words in ((boss, "Niekas nekeičia"), (coordinator, "Niekas nekeičia"), (closed, "paskyra uždaryta")):
         assert words in invite(coordinator, person.email, ["news"]).content.decode()
     assert "nuo šios dienos" in invite(coordinator, last_day=localdate() - timedelta(days=1)).content.decode()
-    assert browser(coordinator).post(PAGE, {"end": boss.pk}).status_code == 404
+    assert browser_of(coordinator).post(PAGE, {"end": boss.pk}).status_code == 404
     assert User.objects.filter(desk_areas=["news"]).count() == 0
 
 

@@ -18,20 +18,15 @@ from members.people.contact_persons import open_invitations
 from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
 from members.privacy.erasure import anonymise
 from tests.support import desk_pages, factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
 ONA = "ona@example.org"
 
 
-def browser(person: User) -> Client:
-    client = Client()
-    client.force_login(person)
-    return client
-
-
 def submit(by: User, email: str = ONA, **typed: str):
-    return browser(by).post(reverse("admin:hand-over"), {"email": email, "email_again": email, **typed})
+    return browser_of(by).post(reverse("admin:hand-over"), {"email": email, "email_again": email, **typed})
 
 
 def hand_over(by: User, email: str = ONA) -> User:
@@ -40,7 +35,7 @@ def hand_over(by: User, email: str = ONA) -> User:
 
 
 def remove(by: User, person: User):
-    return browser(by).post(reverse("admin:colleague-remove", args=[person.pk]), {"seen": ""})
+    return browser_of(by).post(reverse("admin:colleague-remove", args=[person.pk]), {"seen": ""})
 
 
 def administrators() -> set[User]:
@@ -59,12 +54,12 @@ def test_the_successor_gets_the_work_and_removes_the_first_coordinator(superuser
     assert (administrators(), Task.objects.get().assignee, ona.has_usable_password()) == ({superuser, ona}, ona, False)
     assert OutgoingMail.objects.get(to=ONA).subject == "Jums perduoti koordinatoriaus darbai"
     removal = reverse("admin:colleague-remove", args=[superuser.pk])
-    assert removal in markup(browser(ona).get("/admin/"))
-    assert markup(browser(ona).get("/admin/colleagues/")).count("Administratorius") == 2
-    assert browser(ona).post("/admin/colleagues/", {"end": superuser.pk})["Location"] == removal
+    assert removal in markup(browser_of(ona).get("/admin/"))
+    assert markup(browser_of(ona).get("/admin/colleagues/")).count("Administratorius") == 2
+    assert browser_of(ona).post("/admin/colleagues/", {"end": superuser.pk})["Location"] == removal
     for _press in range(2):
         remove(ona, superuser)
-    assert (administrators(), browser(superuser).get("/admin/").status_code) == ({ona}, 403)
+    assert (administrators(), browser_of(superuser).get("/admin/").status_code) == ({ona}, 403)
     assert OutgoingMail.objects.get(kind="desk_access_removed").to == superuser.email
 
 
@@ -75,18 +70,18 @@ def test_what_was_dismissed_stays_so_for_the_successor_until_it_changes(superuse
     )
     snooze = reverse("admin:snooze")
     for member, until in ((seen, ""), (put_off, localdate() + timedelta(days=7)), (changed, "")):
-        browser(superuser).post(snooze, {"source": "members-edited", "record": member.pk, "until": until})
+        browser_of(superuser).post(snooze, {"source": "members-edited", "record": member.pk, "until": until})
     if has_hidden_it_too:
-        browser(factories.person(ONA, is_staff=True)).post(snooze, {"source": "members-edited", "record": seen.pk})
+        browser_of(factories.person(ONA, is_staff=True)).post(snooze, {"source": "members-edited", "record": seen.pk})
     Member.objects.filter(pk=changed.pk).update(edited_at=now())
-    assert "nebus rodomi ir šiam asmeniui" in markup(browser(superuser).get(reverse("admin:hand-over")))
+    assert "nebus rodomi ir šiam asmeniui" in markup(browser_of(superuser).get(reverse("admin:hand-over")))
 
     ona = hand_over(superuser)
-    assert desk_pages.waits(browser(ona))["members-edited"] == ["Delta", "Gama"]
-    browser(superuser).post(snooze, {"source": "members-edited", "record": seen_later.pk})
+    assert desk_pages.waits(browser_of(ona))["members-edited"] == ["Delta", "Gama"]
+    browser_of(superuser).post(snooze, {"source": "members-edited", "record": seen_later.pk})
     remove(ona, superuser)
     forget_snoozed()
-    assert desk_pages.waits(browser(ona))["members-edited"] == ["Gama"]
+    assert desk_pages.waits(browser_of(ona))["members-edited"] == ["Gama"]
 
 
 def test_invitations_outlast_several_handovers_and_keep_their_sender(superuser, work):
@@ -147,7 +142,7 @@ def test_the_last_administrator_stays(superuser, coordinator):
 def test_a_predecessor_who_is_invited_back_has_no_successor(superuser):
     ona = hand_over(superuser)
     remove(ona, superuser)
-    browser(ona).post("/admin/colleagues/", {"email": superuser.email, "areas": ["news"]})
+    browser_of(ona).post("/admin/colleagues/", {"email": superuser.email, "areas": ["news"]})
     superuser.refresh_from_db()
     assert (superuser.is_staff, superuser.is_superuser, superuser.successor) == (True, False, None)
 
@@ -162,7 +157,7 @@ def test_undoing_a_second_handover_keeps_the_first(superuser, work):
 def test_removing_a_successor_who_has_handed_over_says_who_keeps_the_desk(superuser):
     ona = hand_over(superuser)
     rasa = hand_over(ona, "rasa@example.org")
-    assert rasa.email in markup(browser(superuser).get(reverse("admin:colleague-remove", args=[ona.pk])))
+    assert rasa.email in markup(browser_of(superuser).get(reverse("admin:colleague-remove", args=[ona.pk])))
     remove(superuser, ona)
     superuser.refresh_from_db()
     assert superuser.successor == rasa
@@ -203,10 +198,10 @@ def test_the_successors_link_opens_the_log_in_in_the_language_of_the_email(super
     ona = hand_over(superuser)
     (link,) = re.findall(r"/en/\S+next=\S+", OutgoingMail.objects.get(to=ONA).text)
     assert '<html lang="en"' in Client().get(link).text
-    assert browser(ona).get(link)["Location"] == "/admin/"
+    assert browser_of(ona).get(link)["Location"] == "/admin/"
 
 
 @pytest.mark.parametrize(("status", "is_promised"), [("active", True), ("former", False)])
 def test_only_a_current_members_invitation_is_said_to_stay_valid(superuser, work, status, is_promised):
     Member.objects.update(status=status)
-    assert ("(1), galios ir toliau" in browser(superuser).get(reverse("admin:hand-over")).text) == is_promised
+    assert ("(1), galios ir toliau" in browser_of(superuser).get(reverse("admin:hand-over")).text) == is_promised

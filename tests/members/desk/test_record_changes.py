@@ -11,10 +11,11 @@ from PIL import Image
 
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.merging import describe_merge_obstacles
-from members.models import Member, MemberAddress, RecordChange, Representative
+from members.models import Member, MemberAddress, RecordChange
 from tests.support import factories
+from tests.support.clients import log_in
 from tests.support.markup import markup
-from tests.support.members.record_changes import RECORD, opened, signed
+from tests.support.members.record_changes import RECORD, opened
 
 pytestmark = pytest.mark.django_db
 SVG = (
@@ -27,15 +28,6 @@ def member():
     return factories.member("Alfa", company_code="121215434", kind="company")
 
 
-@pytest.fixture
-def people(member):
-    """Return the member's owner and editor."""
-    found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
-    for user, role in zip(found, ["owner", "editor"], strict=True):
-        Representative.objects.create(member=member, user=user, role=role)
-    return found
-
-
 def ask(client, person, **changes):
     return client.post(RECORD, opened(client, person) | changes)
 
@@ -46,7 +38,7 @@ def desk(member: Member) -> str:
 
 def answer(client, coordinator, member, **typed):
     """Submit the coordinator's decision on the change that the desk currently shows."""
-    form = signed(client, coordinator).get(desk(member)).context["step"]
+    form = log_in(client, coordinator).get(desk(member)).context["step"]
     return client.post(desk(member), {"seen": form["seen"].value(), **typed}, follow=True)
 
 
@@ -78,11 +70,11 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
         {"name": "Alfa Nova", "kind": "institution"},
     )
     assert Member.objects.get().name == "Alfa"
-    assert "Alfa → Alfa Nova" in markup(signed(client, people[0]).get("/mano-organizacija/alfa/"))
+    assert "Alfa → Alfa Nova" in markup(log_in(client, people[0]).get("/mano-organizacija/alfa/"))
     asked = OutgoingMail.objects.get()
     assert (asked.to, asked.subject) == (coordinator.email, "Prašoma pakeisti nario duomenis: „Alfa“")
     assert "> dabar: Alfa\n> prašoma pakeisti į: Alfa Nova" in asked.text
-    start = markup(signed(client, coordinator).get(reverse("admin:index")))
+    start = markup(log_in(client, coordinator).get(reverse("admin:index")))
     assert f'href="{desk(member)}"' in start
 
     OutgoingMail.objects.all().delete()
@@ -94,8 +86,8 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
     assert {mail.to for mail in OutgoingMail.objects.all()} == {"ona@example.org", "petras@example.org"}
     assert all("Sveikiname" in mail.text for mail in OutgoingMail.objects.all())
     assert all("> buvo: Alfa\n> dabar: Alfa Nova" in mail.text for mail in OutgoingMail.objects.all())
-    assert signed(client, people[0]).get(RECORD).status_code == 200  # The URL with the old slug still works.
-    log = markup(signed(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}"))
+    assert log_in(client, people[0]).get(RECORD).status_code == 200  # The URL with the old slug still works.
+    log = markup(log_in(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}"))
     assert "Pavadinimas, Organizacijos tipas: pritarta – Sveikiname" in log
 
 
@@ -108,7 +100,7 @@ def test_a_refusal_needs_a_word_and_changes_nothing(client, member, people, coor
     mail = OutgoingMail.objects.get()
     assert (mail.to, "Tai prekės ženklas." in mail.text) == ("ona@example.org", True)
     assert "> lieka: Alfa\n> nepritarta: Alfa Nova" in mail.text
-    history = markup(signed(client, people[0]).get("/mano-organizacija/alfa/istorija/"))
+    history = markup(log_in(client, people[0]).get("/mano-organizacija/alfa/istorija/"))
     assert "Pavadinimas: nepritarta – Tai prekės ženklas." in history
 
 
@@ -143,7 +135,7 @@ def test_a_name_or_code_of_another_member_is_not_even_asked_for(client, member, 
 def test_a_member_has_one_change_that_waits_and_the_second_person_is_told_of_the_first(client, member, people):
     petrass = opened(client, people[1])
     ask(client, people[0], name="Alfa Nova")
-    page = signed(client, people[1]).post(RECORD, petrass | {"vat_code": "LT119511515"})
+    page = log_in(client, people[1]).post(RECORD, petrass | {"vat_code": "LT119511515"})
     assert "šį puslapį pakeitė Ona" in page.content.decode()
     ask(client, people[1], vat_code="LT119511515")
     assert RecordChange.objects.get().after == {"name": "Alfa Nova", "vat_code": "LT119511515"}
@@ -153,9 +145,9 @@ def test_a_member_has_one_change_that_waits_and_the_second_person_is_told_of_the
 
 def test_the_coordinator_does_not_accept_what_the_page_did_not_show(client, member, people, coordinator):
     ask(client, people[0], name="Alfa Nova")
-    seen = signed(client, coordinator).get(desk(member)).context["step"]["seen"].value()
+    seen = log_in(client, coordinator).get(desk(member)).context["step"]["seen"].value()
     ask(client, people[0], name="Alfa Nova Plius")
-    page = signed(client, coordinator).post(desk(member), {"seen": seen}).content.decode()
+    page = log_in(client, coordinator).post(desk(member), {"seen": seen}).content.decode()
     assert "tuo tarpu pakeitė savo prašymą" in page
     assert Member.objects.get().name == "Alfa"
     assert answer(client, coordinator, member).status_code == 200
@@ -169,7 +161,7 @@ def test_what_waits_is_taken_back_by_a_button_or_by_the_old_values(client, membe
     ask(client, people[0], name="Alfa Nova")
     ask(client, people[0], name="Alfa")
     assert list(RecordChange.objects.values_list("outcome", flat=True)) == ["taken-back", "taken-back"]
-    page = signed(client, coordinator).get(desk(member), follow=True).content.decode()
+    page = log_in(client, coordinator).get(desk(member), follow=True).content.decode()
     assert "į prašymą jau atsakyta" in page
     assert "į prašymą jau atsakyta" in client.post(desk(member)).content.decode()
 
@@ -194,11 +186,11 @@ def test_a_logo_from_svg_waits_is_seen_and_replaces_the_old_one_with_its_file(
         ask(client, people[0], logo=drawing())
     second = RecordChange.objects.get().logo.name
     assert files() == {second} != {first}
-    assert f'src="/media/{second}"' in signed(client, coordinator).get(desk(member)).content.decode()
+    assert f'src="/media/{second}"' in log_in(client, coordinator).get(desk(member)).content.decode()
     with django_capture_on_commit_callbacks(execute=True):
         answer(client, coordinator, member)
     assert (Member.objects.get().logo.name, files()) == (second, {second})
-    page = signed(client, people[0]).get(RECORD).content.decode()
+    page = log_in(client, people[0]).get(RECORD).content.decode()
     assert (page.count(f'src="/media/{second}"'), "Šį logotipą dar turi patvirtinti" in page) == (3, False)
     with django_capture_on_commit_callbacks(execute=True):
         ask(client, people[0], logo=drawing())

@@ -11,18 +11,10 @@ from members.models import Member, Representative, User
 from members.people.voters import notify_of_voter_changes
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.members.access import browser_of
 from tests.support.members.accounts import by_code
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_english")]
 PAGE = "/admin/members/member/voters/"
-
-
-@pytest.fixture
-def desk(coordinator):
-    coordinator.language = "en"
-    coordinator.save()
-    return browser_of(coordinator)
 
 
 def founder(name: str, address: str = "") -> Member:

@@ -15,6 +15,7 @@ from cluster_portal.mail.models import BadAddress, Content, OutgoingMail
 from members.directory import message_form
 from members.models import Member, ReceivedMessage, Representative, Tag, User
 from tests.support import factories, longest_values
+from tests.support.clients import log_in
 from tests.support.mail.sink import mail_server
 from tests.support.mail.waiting import waiting
 from tests.support.markup import markup
@@ -48,11 +49,6 @@ def writer():
     return person
 
 
-def signed(client, person):
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def typed(**fields):
     return {"subject": "Lęšiai", "text": "Ar turite lęšių?\nhttps://example.org/lesiai", "occasion": uuid4(), **fields}
 
@@ -69,7 +65,7 @@ def readers() -> set[str]:
 def test_a_message_goes_to_those_who_keep_the_page_in_their_languages_and_answers_go_to_its_author(
     client, member, writer
 ):
-    page = signed(client, writer).post(WRITE, typed(), follow=True)
+    page = log_in(client, writer).post(WRITE, typed(), follow=True)
     assert (page.redirect_chain, "Žinutė išsiųsta" in markup(page)) == ([("/nariai/alfa/", 302)], True)
     sent = mails()
     copy = sent.pop("ona@example.org")
@@ -90,7 +86,7 @@ def test_a_message_goes_to_those_who_keep_the_page_in_their_languages_and_answer
 
 def test_neither_the_text_nor_to_whom_somebody_wrote_is_kept_once_it_is_sent(client, member, writer, settings):
     settings.DEMO = False  # Demo mode would keep the content of all emails.
-    signed(client, writer).post(WRITE, typed())
+    log_in(client, writer).post(WRITE, typed())
     with mail_server(settings):
         assert deliver_due() == 3
     assert Content.objects.count() == 0
@@ -107,7 +103,7 @@ def test_neither_the_text_nor_to_whom_somebody_wrote_is_kept_once_it_is_sent(cli
 
 def test_a_second_click_sends_nothing_and_a_corrected_text_is_another_message(client, member, writer):
     once = typed()
-    signed(client, writer)
+    log_in(client, writer)
     for form in (once, once, {**once, "text": "Kitas tekstas"}):
         assert client.post(WRITE, form).status_code == 302
     assert (ReceivedMessage.objects.count(), OutgoingMail.objects.count()) == (2, 6)
@@ -116,7 +112,7 @@ def test_a_second_click_sends_nothing_and_a_corrected_text_is_another_message(cl
 def test_the_message_says_for_which_member_it_is_written(client, member, writer):
     beta = factories.member("Beta")
     Representative.objects.create(member=beta, user=writer, role="editor")
-    assert "Rašote organizacijos „Beta“ vardu." in signed(client, writer).get(WRITE).content.decode()
+    assert "Rašote organizacijos „Beta“ vardu." in log_in(client, writer).get(WRITE).content.decode()
     client.post(WRITE, typed())
     assert "Rašoma organizacijos „Beta“ vardu." in mails()["owner@example.org"].text
     gama = factories.member("Gama")
@@ -141,7 +137,7 @@ def test_the_message_says_for_which_member_it_is_written(client, member, writer)
     ],
 )
 def test_the_subject_of_a_match_names_only_what_the_member_offers_or_seeks(client, member, writer, query, subject):
-    assert signed(client, writer).get(WRITE + query).context["form"]["subject"].value() == subject
+    assert log_in(client, writer).get(WRITE + query).context["form"]["subject"].value() == subject
 
 
 def links(page) -> list[str]:
@@ -168,12 +164,12 @@ def test_matches_and_pages_lead_to_the_message_and_not_where_it_is_switched_off(
 def test_who_keeps_the_page_switches_it_off_and_what_was_being_typed_is_given_back(client, member, writer):
     page = "/mano-organizacija/alfa/"
     owner = User.objects.get(email="owner@example.org")
-    form = signed(client, owner).get(page).context["form"]
+    form = log_in(client, owner).get(page).context["form"]
     sent = {name: form[name].value() for name in form.fields if form[name].value() not in (None, "")}
     assert sent.pop("takes_messages") is True
     assert client.post(page, sent).status_code == 302
     assert Member.objects.get(pk=member.pk).takes_messages is False
-    answer = signed(client, writer).post(WRITE, typed())
+    answer = log_in(client, writer).post(WRITE, typed())
     assert (answer.status_code, "Ar turite lęšių?" in answer.content.decode()) == (410, True)
     assert ReceivedMessage.objects.count() == 0
     assert client.get(WRITE).status_code == 410
@@ -182,7 +178,7 @@ def test_who_keeps_the_page_switches_it_off_and_what_was_being_typed_is_given_ba
 @pytest.mark.slow
 def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coordinator(client, writer, coordinator):
     alfa = factories.member("Alfa", email="info@alfa.lt", contact_email="kontaktai@alfa.lt")
-    signed(client, writer).post(WRITE, typed())
+    log_in(client, writer).post(WRITE, typed())
     Member.objects.filter(pk=alfa.pk).update(contact_email="")
     client.post(WRITE, typed())
     assert readers() == {"kontaktai@alfa.lt", "info@alfa.lt"}
@@ -203,7 +199,7 @@ def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coor
 
 @pytest.mark.slow
 def test_who_writes_too_much_is_told_so_and_keeps_the_text(client, member, writer):
-    signed(client, writer)
+    log_in(client, writer)
     for _number in range(message_form.DAILY_MESSAGES_PER_AUTHOR):
         assert client.post(WRITE, typed()).status_code == 302
     answer = client.post(WRITE, typed())
@@ -217,14 +213,14 @@ def test_new_accounts_write_together_from_one_client_not_much_more_than_one(clie
     monkeypatch.setattr(message_form, "DAILY_NEWCOMER_MESSAGES_PER_CLIENT", 6)
     answers = []
     for _person in range(3):
-        signed(client, factories.person())
+        log_in(client, factories.person())
         answers += [client.post(WRITE, typed()).status_code for _number in range(4)]
     assert answers == [302, 302, 302, 422, 302, 302, 302, 422, 422, 422, 422, 422]
 
 
 def test_strangers_keep_no_member_from_writing(client, member, writer, monkeypatch):
     monkeypatch.setattr(message_form, "DAILY_MESSAGES_TO_MEMBER", 1)
-    signed(client, writer)
+    log_in(client, writer)
     assert [client.post(WRITE, typed()).status_code for _number in range(2)] == [302, 422]
     Representative.objects.create(member=factories.member("Beta"), user=writer, role="owner")
     assert client.post(WRITE, typed()).status_code == 302
@@ -260,7 +256,7 @@ def test_who_was_logged_out_while_writing_goes_on_after_the_log_in(client, membe
         Representative.objects.create(member=organisation, user=writer, role="owner")
     answer = client.post(WRITE, typed(person=writer.pk, sender=sender.pk, subject=""))
     assert (answer.status_code, answer.url.partition("?")[2]) == (302, f"next={WRITE}")
-    page = signed(client, writer).get(WRITE)
+    page = log_in(client, writer).get(WRITE)
     form = page.context["form"]
     assert (page.status_code, form["sender"].value(), "Ar turite lęšių?" in form["text"].value()) == (
         200,
@@ -271,7 +267,7 @@ def test_who_was_logged_out_while_writing_goes_on_after_the_log_in(client, membe
 
 def test_what_a_stranger_wrote_is_not_shown_to_who_logs_in_next(client, member, writer):
     client.post(WRITE, typed(name="Jonas", email="jonas@example.org"))
-    assert signed(client, writer).get(WRITE).context["form"]["text"].value() is None
+    assert log_in(client, writer).get(WRITE).context["form"]["text"].value() is None
 
 
 def test_a_code_can_be_guessed_a_few_times_and_strangers_get_few(client, member, monkeypatch):
@@ -290,8 +286,8 @@ def test_how_many_came_is_seen_by_its_people_and_in_the_reports(client, member, 
     owner = User.objects.get(email="owner@example.org")
     for days in (0, 0, 400):
         ReceivedMessage.objects.create(pk=uuid4(), member=member, day=timezone.localdate() - timedelta(days=days))
-    assert "gavo 2 žinutes" in markup(signed(client, owner).get("/mano-organizacija/alfa/"))
-    report = markup(signed(client, coordinator).get(reverse("admin:report-year"), {"year": timezone.localdate().year}))
+    assert "gavo 2 žinutes" in markup(log_in(client, owner).get("/mano-organizacija/alfa/"))
+    report = markup(log_in(client, coordinator).get(reverse("admin:report-year"), {"year": timezone.localdate().year}))
     assert re.search(r"Žinutės per portalą.*?>2<", report, re.DOTALL)
 
 
@@ -325,7 +321,7 @@ def test_a_visitors_question_reaches_the_office_once(
 
 def test_a_question_that_bounces_at_the_office_goes_to_the_staff(client, writer, coordinator):
     Identity.objects.update(contact_email="biuras@example.org")
-    signed(client, writer).post(ASK, typed())
+    log_in(client, writer).post(ASK, typed())
     assert waiting(topic="coordinator") == ["biuras"]
     OutgoingMail.objects.filter(topic="coordinator").update(status="failed")
     BadAddress.objects.create(address="biuras@example.org")
@@ -335,7 +331,7 @@ def test_a_question_that_bounces_at_the_office_goes_to_the_staff(client, writer,
 
 def test_a_question_that_would_reach_nobody_is_refused_and_kept(client, writer):
     Identity.objects.update(contact_email="")
-    page = signed(client, writer).post(ASK, typed())
+    page = log_in(client, writer).post(ASK, typed())
     assert (page.status_code, "Ar turite lęšių?" in page.text, mails()) == (410, True, {})
 
 
@@ -349,6 +345,6 @@ def test_an_outsider_may_name_a_company_which_the_email_does_not_vouch_for(clien
 
 
 def test_a_representative_is_not_asked_for_a_company_and_is_told_how_to_send_drawings(client, member):
-    page = signed(client, User.objects.get(email="voter@example.org")).get(WRITE).text
+    page = log_in(client, User.objects.get(email="voter@example.org")).get(WRITE).text
     assert 'name="company"' not in page
     assert "brėžinių" in page

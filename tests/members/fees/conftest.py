@@ -1,4 +1,4 @@
-"""The desk that most tests of fees use. A file that needs another one overrides it."""
+"""The desk and the fee that most tests of fees use. A file that needs others overrides them."""
 
 import pytest
 
@@ -13,7 +13,8 @@ def desk(desk):
 
 
 @pytest.fixture
-def in_english(desk, coordinator):
-    coordinator.language = "en"
-    coordinator.save()
-    desk.cookies.load({"django_language": "en"})
+def fee(desk):
+    from tests.support import factories
+    from tests.support.fees import factories as fees
+
+    return fees.fee(factories.member(contact_email="narys@example.org"))

@@ -37,6 +37,7 @@ from members.models import (
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
+from tests.support.mail.waiting import mark_queued_as_sent
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 NEW_YEAR = date(2025, 1, 1)
@@ -177,7 +178,7 @@ def test_a_notice_is_cancelled_when_lowering_another_fee_pays_it(desk, member):
 
 def deliver():
     check_unsent_emails()
-    OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
+    mark_queued_as_sent()
 
 
 def test_recording_needs_no_query_for_each_member(desk, coordinator):

@@ -3,7 +3,6 @@
 from datetime import date
 
 import pytest
-from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
@@ -14,6 +13,7 @@ from members.desk.steps import apply_step_by_kind
 from members.fees import ledger, notices
 from members.models import Billing, Fee, FeeClass, Member, Payment
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.processes import after
@@ -22,20 +22,9 @@ pytestmark = pytest.mark.django_db
 REASON = {"reason": "Klaida"}
 
 
-def client_of(person) -> Client:
-    client = Client()
-    client.force_login(person)
-    return client
-
-
 @pytest.fixture
 def colleague(desk):
-    return client_of(factories.person(is_staff=True, desk_areas=["members"]))
-
-
-@pytest.fixture
-def fee(desk):
-    return fees.fee(factories.member(contact_email="narys@example.org"))
+    return browser_of(factories.person(is_staff=True, desk_areas=["members"]))
 
 
 def mistake_url(fee) -> str:
@@ -157,7 +146,7 @@ def test_a_payment_that_races_a_merge_covers_the_fee_that_stays(desk, fee):
 @pytest.mark.django_db(transaction=True)
 def test_two_proposals_at_once_give_each_member_one_fee(desk):
     factories.member()
-    rival = client_of(factories.person(is_staff=True))
+    rival = browser_of(factories.person(is_staff=True))
     url = reverse("admin:fees-propose", args=[2024])
     data = filled_in(desk.get(url), "seen")
     answer = after(lambda: desk.post(url, data), lambda: rival.post(url, data))

@@ -22,11 +22,6 @@ from tests.support.markup import markup
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def member():
-    return factories.member("Alfa")
-
-
 def log_in(client, member, role="owner", **fields):
     person = factories.person(**fields)
     Representative.objects.create(member=member, user=person, role=role)

@@ -33,15 +33,6 @@ def member(db):
     return factories.member("Alfa", summary_lt="Sena santrauka", website="https://alfa.example.org/")
 
 
-@pytest.fixture
-def people(member):
-    """Return the member's owner and editor."""
-    found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
-    for user, role in zip(found, ["owner", "editor"], strict=True):
-        Representative.objects.create(member=member, user=user, role=role)
-    return found
-
-
 def opened(client, user, page=PAGE) -> dict:
     """Log in as `user`, open the page, and return the POST data of its unchanged form."""
     client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")

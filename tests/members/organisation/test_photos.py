@@ -7,7 +7,6 @@ import pytest
 from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
-from django.test import Client
 from django.urls import reverse
 from PIL import ExifTags, Image
 
@@ -15,6 +14,7 @@ from cluster_portal.base.uploads.photos import resize_photo
 from members.models import Member, MemberPhoto, MemberPhotoEvent
 from members.organisation import photo_forms
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.processes import after
 from tests.support.uploads import jpeg
@@ -25,22 +25,11 @@ HEIC = b"\x00\x00\x00\x18ftypheic" + bytes(20)
 
 
 @pytest.fixture
-def member(db):
-    return factories.member("Alfa")
-
-
-@pytest.fixture
 def editor(member):
     """Return a client in which the member's editor, Ona, is logged in."""
     ona = factories.person("ona@example.org", first_name="Ona")
     member.representatives.create(user=ona, role="editor")
-    return logged_in(ona)
-
-
-def logged_in(user) -> Client:
-    client = Client()
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
-    return client
+    return browser_of(ona)
 
 
 def desk_page(member) -> str:
@@ -100,7 +89,7 @@ def test_one_press_describes_reorders_and_removes_and_both_histories_say_who_did
         r"Ona\s*</dt>\s*<dd>Pakeistas nuotraukos aprašymas. Pakeista nuotraukų tvarka. Pašalinta nuotrauka.</dd>",
         history,
     )
-    overview = logged_in(coordinator).get(reverse("admin:members_member_overview", args=[member.pk]))
+    overview = browser_of(coordinator).get(reverse("admin:members_member_overview", args=[member.pk]))
     entries = overview.context["timeline"].entries
     assert ("Ona", "Pašalinta nuotrauka") in [(entry.who, entry.what) for entry in entries]
     assert desk_page(member) in overview.text
@@ -184,7 +173,7 @@ def test_a_suspended_member_may_edit_and_a_former_one_gets_its_text_back(editor,
 def test_the_coordinator_adds_and_removes_a_photograph_with_its_files(
     member, coordinator, django_capture_on_commit_callbacks
 ):
-    desk = logged_in(coordinator)
+    desk = browser_of(coordinator)
     page = desk_page(member)
     assert desk.post(page, {"new_photos": jpeg("green", (900, 600))}).url == page
     photo = member.photos.get()
@@ -208,7 +197,7 @@ def test_nobody_waits_at_a_lock_while_a_photograph_is_resized(editor, member, co
 
     monkeypatch.setattr(photo_forms, "resize_photo", resize)
     if at_the_desk:
-        logged_in(coordinator).post(desk_page(member), {"new_photos": jpeg("green")})
+        browser_of(coordinator).post(desk_page(member), {"new_photos": jpeg("green")})
     else:
         editor.post(PAGE, {"new_photos": jpeg("green")})
     assert (locks, member.photos.count()) == ([[]], 1)
@@ -217,7 +206,7 @@ def test_nobody_waits_at_a_lock_while_a_photograph_is_resized(editor, member, co
 @pytest.mark.django_db(transaction=True)
 def test_of_two_who_add_the_sixth_photograph_at_once_the_second_is_refused(editor, member, coordinator):
     stored(member, 5)
-    desk = logged_in(coordinator)
+    desk = browser_of(coordinator)
     answer = after(
         lambda: editor.post(PAGE, {"new_photos": jpeg("green")}),
         lambda: desk.post(desk_page(member), {"new_photos": jpeg("red")}),

@@ -25,10 +25,11 @@ from news.mail.audiences import Audience
 from news.mail.emails import send_post
 from tests.support import factories
 from tests.support.applications import questions
+from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.mail.waiting import waiting
-from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
+from tests.support.members.access import account, edit_member, edit_person, represent, save
 from tests.support.members.import_export import choose, press
 from tests.support.news.posts import make_post
 

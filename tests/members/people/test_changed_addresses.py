@@ -35,11 +35,6 @@ ONA = {"first_name": "Ona", "last_name": "Onaitė"}
 MAKE_PRIMARY = {"action_primary": "", "email": NEW}
 
 
-@pytest.fixture
-def member():
-    return factories.member(contact_name="Ona Onaitė", contact_email="Ona@example.org")
-
-
 def addresses_of_everything() -> dict[str, str]:
     """Return the address of each row that the table below creates."""
     return {

@@ -10,7 +10,8 @@ from members.desk.merging import merge_members
 from members.models import MemberInvitation
 from members.people import invitations
 from tests.support import factories
-from tests.support.members.access import account, browser_of, edit_member, edit_person, represent
+from tests.support.clients import browser_of
+from tests.support.members.access import account, edit_member, edit_person, represent
 from tests.support.members.import_export import choose, press
 from tests.support.paths import ROOT
 

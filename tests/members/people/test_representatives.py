@@ -23,6 +23,7 @@ from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.access import roles_in
 from tests.support.members.accounts import by_code
 
 pytestmark = pytest.mark.django_db
@@ -38,19 +39,10 @@ def browser(person: User | None = None) -> Any:
 
 
 @pytest.fixture
-def alfa(db) -> Member:
-    return factories.member("Alfa")
-
-
-@pytest.fixture
 def owner(alfa) -> User:
     person = factories.person("ona@example.org", first_name="Ona")
     Representative.objects.create(member=alfa, user=person, role="owner")
     return person
-
-
-def roles(member: Member) -> set[tuple[str, str]]:
-    return set(member.representatives.values_list("user__email", "role"))
 
 
 def invite(owner: User, email: str = "petras@example.org", role: str = "editor") -> Any:
@@ -77,7 +69,7 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
     for _look in range(2):  # An email client may prefetch the link before the person opens it.
         page = visitor.get(path, follow=True)
         assert "Priimti kvietimą" not in page.content.decode()
-    assert roles(alfa) == {("ona@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "owner")}
     person = factories.person("petras@example.org", first_name="Petras", last_name="Petraitis")
     visitor.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
     place = page.request["PATH_INFO"]
@@ -85,7 +77,7 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
     assert "Priimti kvietimą" in shown.content.decode()
     assert list(shown.context["form"].fields) == []
     assert visitor.post(place).url == "/nariams/"
-    assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
+    assert roles_in(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
     [text] = notices("ona@example.org")
     assert "Petras Petraitis (petras@example.org): redaktorius" in text
     assert "Pakvietė" in text
@@ -105,7 +97,7 @@ def test_whoever_has_no_account_gets_one_on_the_way_without_typing_the_address_a
     assert sent == {"email": address, "next": page}
     by_code(sent["email"], visitor, sent["next"])
     assert visitor.post(page, NAME).url == "/nariams/"
-    assert (address, "editor") in roles(alfa)
+    assert (address, "editor") in roles_in(alfa)
 
 
 def test_whoever_accepts_gives_a_name_where_the_portal_has_none(alfa, owner):
@@ -116,7 +108,7 @@ def test_whoever_accepts_gives_a_name_where_the_portal_has_none(alfa, owner):
     assert refused.status_code == 422
     assert refused.context["form"].errors == {"last_name": ["Įrašykite savo pavardę."]}
     assert 'value="Petras"' in refused.content.decode()
-    assert roles(alfa) == {("ona@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "owner")}
     assert visitor.post(path, NAME).url == "/nariams/"
     assert "Petras Petraitis (petras@example.org): redaktorius" in notices("ona@example.org")[0]
     assert "Petras Petraitis" in browser(owner).get(PAGE).content.decode()
@@ -156,7 +148,7 @@ def test_an_invitation_says_why_it_opens_nothing(alfa, owner):
     assert "Kvietimas atšauktas" in page()
     assert accept() == 410
     assert OutgoingMail.objects.get(key__startswith="memberinvitation").status == "discarded"
-    assert roles(alfa) == {("ona@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "owner")}
     assert browser().get("/kvietimas/netikra/", follow=True).status_code == 404
 
 
@@ -202,16 +194,16 @@ def test_the_invited_address_may_be_a_further_one_of_an_account_in_another_form(
     further.verified = True
     further.save()
     assert browser(person).post(path, NAME).status_code == 302
-    assert ("petras@example.org", "editor") in roles(alfa)
+    assert ("petras@example.org", "editor") in roles_in(alfa)
 
 
 def test_an_organisation_is_handed_over_when_both_have_confirmed(alfa, owner):
     person = factories.person("petras@example.org")
     Representative.objects.create(member=alfa, user=person, role="editor")
     invite(owner, role="successor")
-    assert ("ona@example.org", "owner") in roles(alfa)
+    assert ("ona@example.org", "owner") in roles_in(alfa)
     assert browser(person).post(link(), NAME).status_code == 302
-    assert roles(alfa) == {("ona@example.org", "editor"), ("petras@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "editor"), ("petras@example.org", "owner")}
     assert "Petras Petraitis (petras@example.org): pagrindinis atstovas" in notices("ona@example.org")[0]
     assert "Ona (ona@example.org): redaktorius" in notices("ona@example.org")[0]
 
@@ -227,7 +219,7 @@ def test_the_last_main_representative_stays_until_there_is_a_successor(alfa, own
     assert browser(owner).post(f"{page}pasalinti/").status_code == 422
     User.objects.filter(pk=closed.pk).update(is_active=True)
     assert browser(owner).post(f"{page}pasalinti/").url == "/"
-    assert roles(alfa) == {(closed.email, "owner")}
+    assert roles_in(alfa) == {(closed.email, "owner")}
 
 
 def test_an_owner_changes_and_removes_others_and_nobody_else_does(alfa, owner):
@@ -241,7 +233,7 @@ def test_an_owner_changes_and_removes_others_and_nobody_else_does(alfa, owner):
     # Nobody becomes a main representative without accepting the role.
     assert browser(owner).post(f"{PAGE}{editor.pk}/", {"role": "owner"}).status_code == 422
     assert browser(owner).post(f"{PAGE}{editor.pk}/pasalinti/").url == PAGE
-    assert roles(alfa) == {("ona@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "owner")}
     assert "petras@example.org: nebeturi prieigos\n> Pakeitė Ona." in notices("petras@example.org")[0]
     event = RepresentativeEvent.objects.latest("pgh_id")
     assert (event.pgh_label, event.pgh_context.metadata["user"]) == ("delete", owner.pk)
@@ -271,7 +263,7 @@ def test_a_person_votes_for_one_founder_and_only_a_founder_has_voters(alfa, owne
     create_voter(factories.member("Beta", is_founder=True), person)
     page = browser(person).post(link())
     assert "jau balsuoja steigėjo „Beta“ vardu" in page.content.decode()
-    assert roles(alfa) == {("ona@example.org", "owner")}
+    assert roles_in(alfa) == {("ona@example.org", "owner")}
 
 
 def test_a_representative_whose_emails_come_back_is_marked(alfa, owner):
@@ -330,10 +322,10 @@ def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     assert "Slaptas" not in declined.text + declined.subject + browser(person).get(page).content.decode()
     again = request_member_access(person, alfa, "301844044").get_absolute_url()
     assert browser(owner).post(again, {"role": "editor"}).status_code == 302
-    assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
+    assert roles_in(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
     # This repeats the request, as from a second window.
     assert browser(owner).post(again, {"role": "none"}).status_code == 302
-    assert ("petras@example.org", "editor") in roles(alfa)
+    assert ("petras@example.org", "editor") in roles_in(alfa)
 
 
 def waiting() -> dict[str, list[str]]:
@@ -358,7 +350,7 @@ def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(al
     assert browser(elsewhere).get(asked.get_absolute_url()).status_code == 404
     assert browser(coordinator).post(asked.get_absolute_url(), {"role": "owner"}).status_code == 302
     assert not waits_at_the_desk()
-    assert ("petras@example.org", "owner") in roles(alfa)
+    assert ("petras@example.org", "owner") in roles_in(alfa)
     log = browser(coordinator).get("/admin/log/").content.decode()
     assert "Prieigos prašo: petras@example.org" in log
     assert "Prieiga suteikta: petras@example.org (pagrindinis atstovas)" in log
@@ -406,7 +398,7 @@ def test_the_released_form_invites_the_contact_of_every_member_without_a_main_re
     assert OutgoingMail.objects.count() == 22
     visitor = browser(factories.person("7@example.org", first_name="Petras", last_name="Petraitis"))
     visitor.post(link("7@example.org"))
-    assert roles(many[7]) == {("7@example.org", "owner")}
+    assert roles_in(many[7]) == {("7@example.org", "owner")}
     User.objects.filter(pk=coordinator.pk).update(is_staff=False)
     refused = browser().get(link("8@example.org"), follow=True)
     assert (refused.status_code, "klasterio koordinatoriaus" in markup(refused)) == (410, True)

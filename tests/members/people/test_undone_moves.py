@@ -23,11 +23,6 @@ NEW = "nauja@example.org"
 ONA = {"first_name": "Ona", "last_name": "Onaitė"}
 
 
-@pytest.fixture
-def member():
-    return factories.member(contact_name="Ona Onaitė", contact_email="Ona@example.org")
-
-
 def rename(person: User) -> None:
     User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
 

@@ -14,13 +14,10 @@ from members.models import ErasureRequest, Member, Representative, User
 from members.privacy import erasure
 from members.privacy.erasure import add_one_month
 from tests.support import factories
+from tests.support.clients import log_in
 from tests.support.forms import filled_in
 
 ASK = "/paskyra/mano-duomenys/istrinti/"
-
-
-def log_in(client, person):
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
 
 
 def erasing(person):

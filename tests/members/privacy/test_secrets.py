@@ -6,7 +6,6 @@ from html import unescape
 import pytest
 from django.db.models import Value
 from django.db.models.functions import Replace
-from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
@@ -21,18 +20,13 @@ from members.privacy.tables import TABLES
 from news.mail.emails import queue_invitations
 from tests.support import factories, pdf
 from tests.support.applications import questions
+from tests.support.clients import browser_of
 from tests.support.members.privacy import downloaded
 from tests.support.news.crawler import crawl
 
 pytestmark = pytest.mark.django_db
 MARKER = "slaptazyme"
 PERSONAL_LINK = re.compile(r"/(?:nuoroda|kvietimas)/([^/\s]+)/")
-
-
-def browser_of(person):
-    browser = Client()
-    browser.force_login(person)
-    return browser
 
 
 def data_of(person):

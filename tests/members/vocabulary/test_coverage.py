@@ -7,6 +7,7 @@ from django.db.models import Count
 from members.models import Member, Tag, TagCoverage, TagGroup, TagName
 from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
+from tests.support.members.searching import names_found, tag_named
 
 SMALL = """
 groups.metalas = {name_lt = "Metalas", name_en = "Metalworking", icon = "nut"}
@@ -34,14 +35,6 @@ def small_vocabulary(db, tmp_path):
     load_vocabulary(tmp_path / "small.toml")
 
 
-def tag(name: str) -> Tag:
-    return Tag.objects.get(name_lt=name)
-
-
-def found(query: str) -> list[str]:
-    return [member.name for member in Member.objects.search(query)]
-
-
 def offering(*names: str) -> list[str]:
     return [member.name for member in Member.objects.offering(names)]
 
@@ -64,7 +57,7 @@ def test_an_offer_keeps_its_wording_and_covers_the_terms_that_it_names_and_their
     }
     member = factories.member("A", offers=list(expected))
     member.refresh_from_db()
-    assert {name: {term.name_lt for term in tag(name).covered_terms()} for name in member.offers} == expected
+    assert {name: {term.name_lt for term in tag_named(name).covered_terms()} for name in member.offers} == expected
 
 
 def test_a_name_with_exactly_the_same_meaning_becomes_the_term():
@@ -77,16 +70,16 @@ def test_search_finds_an_offer_by_every_word_of_what_it_covers_also_with_a_typo(
     factories.member("A", offers=["plieno CNC frezavimas"])
     factories.member("B", offers=["medienos frezavimas"])
     queries = ["milling", "machining", "spindles", "programinės staklės", "machinning", "spindel"]
-    assert {query: found(query) for query in queries} == {query: ["A"] for query in queries}
+    assert {query: names_found(query) for query in queries} == {query: ["A"] for query in queries}
 
 
 def test_the_words_of_a_kind_find_only_the_offers_that_name_that_kind():
     factories.member("A", offers=["sparnuočių gamyba"])
     factories.member("B", offers=["gearbox housings"])
     factories.member("C", offers=["CNC frezavimas"])
-    assert found("impellers") == ["A"]
-    assert found("korpusai") == ["B"]
-    assert sorted(found("milling")) == ["A", "B", "C"]
+    assert names_found("impellers") == ["A"]
+    assert names_found("korpusai") == ["B"]
+    assert sorted(names_found("milling")) == ["A", "B", "C"]
 
 
 @pytest.mark.parametrize("query", ["machining", "mechaninis apdirbimas"])
@@ -95,20 +88,20 @@ def test_a_direct_offer_ranks_above_a_narrower_one_and_both_above_a_need(query):
     factories.member("B", seeks=["mechaninis apdirbimas"])
     factories.member("C", offers=["CNC frezavimas", "tekinimas", "frezavimas", "plieno tekinimas", "vario tekinimas"])
     factories.member("D", offers=["detalių mechaninis apdirbimas"])
-    assert found(query) == ["D", "C", "B"]
+    assert names_found(query) == ["D", "C", "B"]
 
 
 def test_one_offer_with_all_the_words_ranks_above_two_that_share_them():
     factories.member("A", offers=["plasma cutting", "laser marking"])
     factories.member("B", offers=["lazerinis pjovimas", "tekinimas"])
-    assert found("laser cutting") == ["B", "A"]
+    assert names_found("laser cutting") == ["B", "A"]
 
 
 def test_certificates_are_searched_and_the_public_contact_is_not():
     factories.member("A", certifications=["ISO 9001:2015", "EN 1090-2"], public_contact="Ona Liepaitė")
     factories.member("B", certifications=["ISO14001"])
-    assert [found(query) for query in ("ISO 9001", "iso9001", "9001", "EN 1090", "en1090-2")] == [["A"]] * 5
-    assert (found("ISO 14001"), found("Liepaitė")) == (["B"], [])
+    assert [names_found(query) for query in ("ISO 9001", "iso9001", "9001", "EN 1090", "en1090-2")] == [["A"]] * 5
+    assert (names_found("ISO 14001"), names_found("Liepaitė")) == (["B"], [])
 
 
 def test_a_sought_name_is_met_by_narrower_offers_but_not_by_broader_ones():
@@ -139,21 +132,21 @@ def test_groups_count_each_active_member_once():
 def test_placing_a_tag_reaches_the_offers_that_name_it_and_survives_a_cycle():
     factories.member("A", offers=["drožimas"])
     factories.member("B", offers=["plieno drožimas"])
-    tag("drožimas").place(TagGroup.objects.get(slug="metalas"), [tag("mechaninis apdirbimas")])
-    tag("mechaninis apdirbimas").place(TagGroup.objects.get(slug="metalas"), [tag("drožimas")])
-    assert sorted(found("machining")) == offering("mechaninis apdirbimas") == ["A", "B"]
-    tag("drožimas").place(None, [])
-    assert found("machining") == []
+    tag_named("drožimas").place(TagGroup.objects.get(slug="metalas"), [tag_named("mechaninis apdirbimas")])
+    tag_named("mechaninis apdirbimas").place(TagGroup.objects.get(slug="metalas"), [tag_named("drožimas")])
+    assert sorted(names_found("machining")) == offering("mechaninis apdirbimas") == ["A", "B"]
+    tag_named("drožimas").place(None, [])
+    assert names_found("machining") == []
 
 
 def test_a_rename_and_a_merge_reach_narrower_offers_without_a_trace_in_their_history():
     member = factories.member("A", offers=["plieno CNC frezavimas"])
     factories.member("B", offers=["skutimas"])
-    tag("mechaninis apdirbimas").rename("apdirbimas pjovimu", "swarfing")
-    assert found("swarfing") == found("machining") == ["A"]
+    tag_named("mechaninis apdirbimas").rename("apdirbimas pjovimu", "swarfing")
+    assert names_found("swarfing") == names_found("machining") == ["A"]
 
-    merged = tag("frezavimas").pk
-    tag("skutimas").absorb(Tag.objects.filter(pk=merged))
+    merged = tag_named("frezavimas").pk
+    tag_named("skutimas").absorb(Tag.objects.filter(pk=merged))
     assert offering("skutimas") == offering("apdirbimas pjovimu") == ["A", "B"]
     assert not TagCoverage.objects.filter(covers__contains=[merged]).exists()
     assert member.events.count() == 1
@@ -163,9 +156,9 @@ def test_changes_in_plain_sql_are_followed():
     factories.member("A", offers=["plieno tekinimas"])
     with connection.cursor() as cursor:
         cursor.execute("UPDATE members_tag SET related = '{lathe}' WHERE name_lt = 'tekinimas'")
-        assert found("lathe") == ["A"]
+        assert names_found("lathe") == ["A"]
         cursor.execute("DELETE FROM members_tagname WHERE key = 'tekinimas'")
-    assert found("lathe") == []
+    assert names_found("lathe") == []
 
 
 @pytest.mark.slow
@@ -180,10 +173,10 @@ def test_descriptions_and_needs_follow_the_changes_of_a_term():
     factories.member("A", description_lt="Atliekame drožimą. Turime lazerį, o pjovimas vyksta kitur.")
     factories.member("B", offers=["drožimas"], status="former")
     factories.member("C", seeks=["skutimas pagal brėžinius"])
-    tag("drožimas").rename("drožimas", "slotting")
-    assert found("slotting") == ["B"]
-    tag("drožimas").place(TagGroup.objects.get(slug="metalas"), [])
-    tag("drožimas").known_as("skutimas")
-    assert (found("slotting"), offering("skutimas pagal brėžinius")) == (["B", "A"], ["B"])
-    tag("drožimas").place(None, [])
-    assert (found("slotting"), found("laser cutting")) == (["B"], [])
+    tag_named("drožimas").rename("drožimas", "slotting")
+    assert names_found("slotting") == ["B"]
+    tag_named("drožimas").place(TagGroup.objects.get(slug="metalas"), [])
+    tag_named("drožimas").known_as("skutimas")
+    assert (names_found("slotting"), offering("skutimas pagal brėžinius")) == (["B", "A"], ["B"])
+    tag_named("drožimas").place(None, [])
+    assert (names_found("slotting"), names_found("laser cutting")) == (["B"], [])

@@ -13,6 +13,7 @@ from deploy.installation import copy_cluster_file
 from members.models import Member, MemberEvent, Tag, TagCoverage, TagGroup, TagName
 from members.vocabulary import loading
 from tests.support import factories
+from tests.support.members.searching import tag_named
 
 pytestmark = pytest.mark.django_db
 METAL = """
@@ -66,10 +67,6 @@ def upgrade() -> None:
     loading.add_new_default_terms()
 
 
-def tag(name: str) -> Tag:
-    return Tag.objects.get(name_lt=name)
-
-
 def english() -> dict[str, str]:
     return dict(Tag.objects.values_list("name_lt", "name_en"))
 
@@ -95,8 +92,8 @@ def test_migrate_adds_the_vocabulary_once_the_portal_has_members():
 def test_an_upgrade_fills_empty_english_names_and_changes_nothing_that_people_wrote(client, coordinator):
     offers = ["Frezavimas", "tekinimas", "metalo darbai"]
     member = factories.member("A", offers=offers)
-    tag("tekinimas").rename("tekinimo darbai", "lathe work")
-    tag("metalo darbai").rename("metalo darbai", "machining")
+    tag_named("tekinimas").rename("tekinimo darbai", "lathe work")
+    tag_named("metalo darbai").rename("metalo darbai", "machining")
     member.refresh_from_db()
     written = (member.offers, member.updated_at, MemberEvent.objects.count())
     upgrade()
@@ -128,14 +125,14 @@ def test_several_tags_for_one_term_keep_their_wording_and_cover_each_other(clien
 
     # Their common English name does not stop the coordinator from saving one of them.
     client.force_login(coordinator)
-    address = reverse("admin:members_tag_change", args=[tag("pjaustymas lazeriu").pk])
+    address = reverse("admin:members_tag_change", args=[tag_named("pjaustymas lazeriu").pk])
     client.post(address, {"name_lt": "raižymas lazeriu", "name_en": "laser cutting"})
     assert "raižymas lazeriu" in english()
 
 
 def test_an_upgrade_undoes_no_earlier_merge():
     factories.member("A", offers=["frezavimas", "tekinimas"])
-    tag("tekinimas").absorb(Tag.objects.all())
+    tag_named("tekinimas").absorb(Tag.objects.all())
     upgrade()
     assert "frezavimas" not in english()
     assert (english()["tekinimas"], offering("milling")) == ("turning", ["A"])
@@ -144,20 +141,20 @@ def test_an_upgrade_undoes_no_earlier_merge():
 def test_an_upgrade_keeps_the_place_that_the_coordinator_gave_a_tag_before_merging_it():
     upgrade()
     factories.member("A", offers=["velenai", "ašys"])
-    tag("velenai").place(None, [tag("tekinimas")])
-    tag("velenai").absorb(Tag.objects.filter(name_lt="ašys"))
+    tag_named("velenai").place(None, [tag_named("tekinimas")])
+    tag_named("velenai").absorb(Tag.objects.filter(name_lt="ašys"))
     upgrade()
     assert offering("turning") == ["A"]
 
 
 def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
     upgrade()
-    tag("tekinimas").absorb(Tag.objects.filter(name_lt="frezavimas"))
-    tag("tekinimas").place(TagGroup.objects.get(), [])
-    tag("mechaninis apdirbimas").rename("apdirbimas", "")
-    tag("lazerinis pjovimas").delete()
+    tag_named("tekinimas").absorb(Tag.objects.filter(name_lt="frezavimas"))
+    tag_named("tekinimas").place(TagGroup.objects.get(), [])
+    tag_named("mechaninis apdirbimas").rename("apdirbimas", "")
+    tag_named("lazerinis pjovimas").delete()
     upgrade()
-    assert (english(), tag("tekinimas").broader) == ({"apdirbimas": "", "tekinimas": "turning"}, [])
+    assert (english(), tag_named("tekinimas").broader) == ({"apdirbimas": "", "tekinimas": "turning"}, [])
     before = rows()
     upgrade()
     assert rows() == before
@@ -165,14 +162,14 @@ def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
     new_term = '[terms.k]\ngroup = "metalas"\nname_lt = "kalimas"\nname_en = "forging"\nbroader = ["apdirbimas"]'
     default_file.write_text(METAL + new_term)
     upgrade()
-    assert list(tag("kalimas").covered_terms()) == [tag("apdirbimas")]
+    assert list(tag_named("kalimas").covered_terms()) == [tag_named("apdirbimas")]
 
 
 def test_replacing_removes_idle_terms_and_no_upgrade_brings_them_back(food):
     upgrade()
     factories.member("A", seeks=["frezavimas"])
     factories.call(offers=["Turning"])
-    tag("lazerinis pjovimas").rename("lazerinis pjovimas", "lasering")
+    tag_named("lazerinis pjovimas").rename("lazerinis pjovimas", "lasering")
     call_command("load_vocabulary", food)
     assert set(english()) == {"sūriai", "frezavimas", "tekinimas", "lazerinis pjovimas"}
     assert [group.slug for group in TagGroup.objects.all()] == ["maistas"]
@@ -254,7 +251,7 @@ BOATS = {"name_lt": "Laivai ir jų įranga", "name_en": "Boats"}
 
 
 def move(desk, names: list[str], **typed):
-    chosen = {"action": "move", "_selected_action": [tag(name).pk for name in names]}
+    chosen = {"action": "move", "_selected_action": [tag_named(name).pk for name in names]}
     return desk.post(reverse("admin:members_tag_changelist"), {**chosen, "asked": "1", **typed})
 
 

@@ -8,6 +8,7 @@ from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
+from tests.support.members.searching import names_found
 
 pytestmark = pytest.mark.django_db
 PAGE = "/mano-organizacija/alfa/"
@@ -30,10 +31,6 @@ def save(client, **changes):
 
 def field_of(name: str) -> str:
     return f"english_{Tag.objects.get(name_lt=name).pk}"
-
-
-def found(query: str) -> list[str]:
-    return [member.name for member in Member.objects.search(query)]
 
 
 @pytest.mark.slow
@@ -63,7 +60,7 @@ def test_a_member_is_asked_for_the_english_name_of_what_the_vocabulary_lacks(own
     page = save(owner, **{field_of("varpų liežuviai"): " bell  clapers "})
     assert QUESTION not in page.text
     save(owner, **{field_of("varpų liežuviai"): "bell clappers"})
-    assert found("clappers") == ["Alfa"]
+    assert names_found("clappers") == ["Alfa"]
     assert "ell clappers" in owner.get("/en/members/alfa/").text
     assert Member.objects.get(name="Alfa").offers == ["CNC frezavimas", "varpų liežuviai"]
 
@@ -80,7 +77,7 @@ def test_an_english_name_keeps_meaning_the_tag_that_had_it_first(owner, coordina
     Tag.introduce({"frezavimas": "milling"})
     save(owner, offers="grūdų malimas")
     save(owner, **{field_of("grūdų malimas"): "milling"})
-    assert found("milling") == ["Alfa"]
+    assert names_found("milling") == ["Alfa"]
 
     owner.force_login(coordinator)
     rows = reverse("admin:members_tag_changelist")
@@ -126,7 +123,7 @@ def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordin
 
     group = TagGroup.objects.last()
     assert client.post(page, form | {"broader": "milling", "group": group.pk}).status_code == 302
-    assert found("milling") == found("turning") == ["Alfa"]
+    assert names_found("milling") == names_found("turning") == ["Alfa"]
     assert "varpų tekinimas" in TagGroup.objects.with_offers().get(pk=group.pk).offers
 
 

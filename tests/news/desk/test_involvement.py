@@ -3,12 +3,12 @@
 from datetime import datetime, timedelta
 
 import pytest
-from django.urls import reverse
 from django.utils import timezone
 
 from members.models import Member
 from news.models import CallAnswer, CallPartner, Post, Registration
 from tests.support import factories
+from tests.support.desk_pages import overview_url
 
 pytestmark = pytest.mark.django_db
 LIST = "/admin/members/member/"
@@ -71,14 +71,10 @@ def alfa(db):
     return alfa
 
 
-def overview(member: Member) -> str:
-    return reverse("admin:members_member_overview", args=[member.pk])
-
-
 def test_the_figures_count_the_last_twelve_months_and_open_their_entries(desk, alfa):
     found = []
-    for figure in desk.get(overview(alfa)).context["figures"]:
-        entries = desk.get(overview(alfa) + figure.url).context["timeline"].entries
+    for figure in desk.get(overview_url(alfa)).context["figures"]:
+        entries = desk.get(overview_url(alfa) + figure.url).context["timeline"].entries
         found.append((figure.number, figure.total, [(entry.what, entry.subject, entry.who) for entry in entries]))
     events = [
         ("Dalyvavo renginyje", "Vizitas", "Ona, Tomas"),
@@ -94,13 +90,13 @@ def test_the_figures_count_the_last_twelve_months_and_open_their_entries(desk, a
 
 def test_a_member_has_no_figures_while_there_is_nothing_to_count(desk):
     held("Forumas", 25, head_count=35)
-    assert desk.get(overview(factories.member())).context["figures"] == []
+    assert desk.get(overview_url(factories.member())).context["figures"] == []
 
 
 @pytest.mark.parametrize(("areas", "sees_all"), [(["members"], False), (["members", "news"], True)])
 def test_only_those_who_work_on_news_get_links_to_posts_and_participants_names(client, alfa, areas, sees_all):
     client.force_login(factories.person(is_staff=True, desk_areas=areas))
-    page = client.get(overview(alfa)).text
+    page = client.get(overview_url(alfa)).text
     assert "Prisidėjo prie bendro projekto" in page
     assert ("/admin/news/" in page) is sees_all
     assert ("Ona, Tomas" in page) is sees_all

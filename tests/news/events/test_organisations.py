@@ -12,6 +12,7 @@ from news.events import registering
 from news.events.organisations import render_attending_members
 from news.respondents import Respondent
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.news.moments import at
 from tests.support.news.registrations import register
@@ -30,12 +31,6 @@ def representative(name: str):
 
 def names_shown(event, reader) -> list[str]:
     return re.findall(r">([^<]+)</a>", render_attending_members(event, reader))
-
-
-def as_user(user) -> Client:
-    client = Client()
-    client.force_login(user)
-    return client
 
 
 def by_link(event, who: str) -> str:
@@ -68,9 +63,9 @@ def test_only_the_person_who_proposed_the_event_sees_how_many_have_a_place():
     other = representative("beta")
     register(event, "beta", "Pirmoji", "Antroji")
     register(event, "alfa")
-    page = markup(as_user(author).get(PAGE))
+    page = markup(browser_of(author).get(PAGE))
     assert ("Užsiregistravusių dalyvių: <strong>2</strong>" in page, "Pirmoji" in page) == (True, False)
-    assert "Užsiregistravusių dalyvių" not in markup(as_user(other).get(PAGE)) + by_link(event, "alfa")
+    assert "Užsiregistravusių dalyvių" not in markup(browser_of(other).get(PAGE)) + by_link(event, "alfa")
 
 
 def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):
@@ -92,10 +87,10 @@ def test_only_logged_in_members_and_staff_see_the_organisations_and_nobody_the_n
     register(event, "nepakartojama", "Ona Onaitė")
     guest = factories.person("guest@example.org")
     register(event, "guest")
-    for reader in (as_user(representative("beta")), desk):
+    for reader in (browser_of(representative("beta")), desk):
         page = reader.get(PAGE).text
         assert ("Nepakartojama" in page, "Onaitė" in page) == (True, False)
-    for page in (client.get(PAGE).text, as_user(guest).get(PAGE).text, by_link(event, "beta")):
+    for page in (client.get(PAGE).text, browser_of(guest).get(PAGE).text, by_link(event, "beta")):
         assert "Nepakartojama" not in page
 
 
@@ -106,7 +101,7 @@ def test_more_organisations_need_no_more_queries():
         return len(queries)
 
     event = factories.event()
-    reader = as_user(representative("reader"))
+    reader = browser_of(representative("reader"))
     for name in ("alfa", "beta", "gama"):
         representative(name)
     register(event, "alfa")
@@ -119,9 +114,9 @@ def test_more_organisations_need_no_more_queries():
 
 def test_every_form_says_who_sees_the_registration(client):
     event = factories.event()
-    member = as_user(representative("alfa"))
+    member = browser_of(representative("alfa"))
     for page in (markup(member.get(PAGE)), markup(member.get(FORM)), by_link(event, "alfa")):
         assert "Kiti nariai matys, kad Jūsų organizacija dalyvaus" in page
-    guest = as_user(factories.person())
+    guest = browser_of(factories.person())
     for page in (markup(client.get(PAGE)), markup(guest.get(PAGE)), by_link(event, "guest")):
         assert "Nariai mato, kurios klasterio organizacijos dalyvaus." in page

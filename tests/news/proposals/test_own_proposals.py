@@ -13,7 +13,7 @@ from news.models import Proposal
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.news.proposals.factories import proposal
-from tests.support.news.proposals.proposing import LIST, NEW, client_of, edit_url, editor_of, form_data
+from tests.support.news.proposals.proposing import LIST, NEW, edit_url, editor_of, form_data
 
 pytestmark = pytest.mark.django_db
 NOTE = "Nurodykite kiekį."
@@ -22,16 +22,6 @@ NOTE = "Nurodykite kiekį."
 @pytest.fixture
 def member():
     return factories.member()
-
-
-@pytest.fixture
-def author(member):
-    return editor_of(member)
-
-
-@pytest.fixture
-def signed_in(author):
-    return client_of(author)
 
 
 def give_back(waiting):

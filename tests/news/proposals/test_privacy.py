@@ -25,11 +25,6 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def alfa():
-    return factories.member("Alfa")
-
-
-@pytest.fixture
 def ona(alfa):
     author = represent(alfa, "ona")
     write(alfa, author)

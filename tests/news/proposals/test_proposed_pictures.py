@@ -12,15 +12,11 @@ from news.models import Picture, Proposal
 from news.pictures import delete_abandoned_uploads
 from news.proposals import forms
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
-from tests.support.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data, photo
+from tests.support.news.proposals.proposing import LIST, NEW, NEWS, edit_url, editor_of, form_data, photo
 
 pytestmark = pytest.mark.django_db
-
-
-@pytest.fixture
-def signed_in():
-    return client_of(editor_of(factories.member()))
 
 
 @pytest.fixture
@@ -32,9 +28,9 @@ def illustrated(signed_in):
 def test_only_the_author_and_the_staff_for_news_can_open_the_picture(signed_in, illustrated):
     visitors = {
         "author": signed_in,
-        "news staff": client_of(factories.person(is_staff=True, desk_areas=["news"])),
-        "other staff": client_of(factories.person(is_staff=True, desk_areas=["members"])),
-        "colleague": client_of(editor_of(illustrated.member)),
+        "news staff": browser_of(factories.person(is_staff=True, desk_areas=["news"])),
+        "other staff": browser_of(factories.person(is_staff=True, desk_areas=["members"])),
+        "colleague": browser_of(editor_of(illustrated.member)),
         "stranger": Client(),
     }
     url = illustrated.picture.file.url

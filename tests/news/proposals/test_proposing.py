@@ -1,7 +1,5 @@
 """Tests of the form on which a member's person proposes a post, and of the limit on waiting proposals."""
 
-from datetime import timedelta
-
 import pytest
 from django.utils import timezone
 
@@ -10,9 +8,11 @@ from news import text
 from news.models import Proposal
 from news.models.proposal import BODY_LENGTH, WAITING_MAX
 from tests.support import factories
+from tests.support.clients import browser_of
+from tests.support.clock import in_days
 from tests.support.markup import markup
 from tests.support.news.proposals.factories import proposal
-from tests.support.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data
+from tests.support.news.proposals.proposing import LIST, NEW, NEWS, edit_url, editor_of, form_data
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -23,20 +23,6 @@ STORED_PICTURE = "/media/news/0123456789abcdef-10x10.webp"
 @pytest.fixture
 def member():
     return factories.member("Metalas")
-
-
-@pytest.fixture
-def author(member):
-    return editor_of(member)
-
-
-@pytest.fixture
-def signed_in(author):
-    return client_of(author)
-
-
-def day(days):
-    return timezone.localdate() + timedelta(days=days)
 
 
 def fill_to(count, member):
@@ -51,7 +37,7 @@ def test_a_partner_search_needs_only_its_kind_a_title_and_a_text(signed_in, memb
     assert sent.url == LIST
     stored = Proposal.objects.waiting().get()
     assert (stored.member, stored.author, stored.kind, stored.language) == (member, author, "call", "lt")
-    assert stored.answer_by == page.context["form"]["answer_by"].initial > day(14)
+    assert stored.answer_by == page.context["form"]["answer_by"].initial > in_days(14)
     assert not stored.members_only
 
 
@@ -68,11 +54,11 @@ def test_the_language_is_that_of_the_page_and_the_editors_text_renders_as_a_post
 )
 def test_only_the_fields_of_the_chosen_kind_are_stored(signed_in, kind, kept):
     fields = {
-        "starts_at": f"{day(5)}T10:00",
-        "ends_at": f"{day(5)}T12:00",
+        "starts_at": f"{in_days(5)}T10:00",
+        "ends_at": f"{in_days(5)}T12:00",
         "venue": "Kaunas",
         "places": 15,
-        "answer_by": day(5),
+        "answer_by": in_days(5),
         "offers": "dažymas, suvirinimas",
     }
     signed_in.post(NEW, {**NEWS, **fields, "kind": kind})
@@ -88,18 +74,18 @@ def test_mistakes_in_the_fields_of_other_kinds_are_ignored(signed_in):
 
 
 def test_each_mistake_is_named_at_its_field_and_nothing_is_stored(signed_in):
-    event = {"kind": "event", "starts_at": f"{day(5)}T10:00", "ends_at": f"{day(5)}T12:00", "venue": "Kaunas"}
+    event = {"kind": "event", "starts_at": f"{in_days(5)}T10:00", "ends_at": f"{in_days(5)}T12:00", "venue": "Kaunas"}
     cases = [
         ({"kind": "", "title": "", "body": ""}, {"kind", "title", "body"}),
         ({"body": "a" * (BODY_LENGTH + 1)}, {"body"}),
         ({"kind": "event"}, {"starts_at", "ends_at", "venue"}),
         ({**event, "starts_at": "rytoj"}, {"starts_at"}),
-        ({**event, "starts_at": f"{day(-2)}T10:00"}, {"starts_at"}),
-        ({**event, "ends_at": f"{day(5)}T09:00"}, {"ends_at"}),
+        ({**event, "starts_at": f"{in_days(-2)}T10:00"}, {"starts_at"}),
+        ({**event, "ends_at": f"{in_days(5)}T09:00"}, {"ends_at"}),
         ({**event, "ends_at": "9999-12-31T23:59"}, {"ends_at"}),
         ({**event, "places": 0}, {"places"}),
         ({"kind": "call"}, {"answer_by"}),
-        ({"kind": "call", "answer_by": day(-2)}, {"answer_by"}),
+        ({"kind": "call", "answer_by": in_days(-2)}, {"answer_by"}),
         ({"kind": "call", "answer_by": "9999-12-31"}, {"answer_by"}),
     ]
     for typed, faulty in cases:
@@ -154,7 +140,7 @@ def test_a_text_for_a_member_that_the_author_has_left_is_not_sent_for_their_othe
 
 def test_a_contact_person_without_a_role_can_propose_and_gets_suggestions():
     factories.member(contact_email="ona@example.org")
-    signed_in = client_of(factories.person("ona@example.org"))
+    signed_in = browser_of(factories.person("ona@example.org"))
     suggestions = signed_in.get(NEW).context["form"].fields["offers"].widget.attrs["data-tags"]
     assert signed_in.get(suggestions).status_code == 200
     assert signed_in.post(NEW, NEWS).url == LIST
@@ -168,7 +154,7 @@ def test_a_double_press_makes_one_proposal_even_if_it_is_the_last_that_may_wait(
 
 def test_the_same_text_with_another_date_is_another_proposal(signed_in):
     for days in (5, 6):
-        signed_in.post(NEW, {**NEWS, "kind": "call", "answer_by": day(days)})
+        signed_in.post(NEW, {**NEWS, "kind": "call", "answer_by": in_days(days)})
     assert Proposal.objects.count() == 2
 
 
@@ -211,7 +197,7 @@ def test_at_the_limit_a_waiting_proposal_can_be_corrected_but_a_returned_one_can
 @pytest.mark.django_db(transaction=True)
 def test_of_two_colleagues_who_send_at_once_only_one_takes_the_last_place(signed_in, member):
     fill_to(WAITING_MAX - 1, member)
-    colleague = client_of(editor_of(member))
+    colleague = browser_of(editor_of(member))
     second = after(lambda: signed_in.post(NEW, NEWS), lambda: colleague.post(NEW, NEWS))
     assert AT_LIMIT in markup(second)
     assert Proposal.objects.count() == WAITING_MAX

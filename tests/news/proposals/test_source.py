@@ -15,11 +15,6 @@ pytestmark = pytest.mark.django_db
 NAMED = 'Nario įrašas: <span translate="no">Alfa</span>'
 
 
-@pytest.fixture
-def alfa():
-    return factories.member("Alfa")
-
-
 def test_the_page_names_the_member_but_not_the_person_and_links_only_to_an_active_member(client, alfa):
     author = factories.person("ona@example.org", first_name="Ona", last_name="Rašytoja")
     post = factories.call(member=alfa, is_from_member=True, author=author)

@@ -3,7 +3,7 @@
 from django.urls import reverse
 
 from applications.models import FormQuestion
-from tests.support.applications.terms import logged_in
+from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 
 QUESTIONS = "/admin/applications/formquestion/"
@@ -34,7 +34,7 @@ def submit(application):
 
 
 def _send(application, path, typed):
-    client = logged_in(application.applicant)
+    client = browser_of(application.applicant)
     response = client.post(path, filled_in(client.get(path), "seen") | typed)
     application.refresh_from_db()
     return response

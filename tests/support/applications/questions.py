@@ -1,7 +1,6 @@
 """Makes written votes and the members that vote on them."""
 
 import re
-from datetime import timedelta
 
 from django.core.files.base import ContentFile
 from django.db import transaction
@@ -15,6 +14,9 @@ from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
+from tests.support.clock import in_days
+
+CONTACT = "info@alfa.example"
 
 
 def member_with_owner(name=None, owner=None, **fields):
@@ -27,10 +29,6 @@ def member_with_owner(name=None, owner=None, **fields):
 
 def pdf(name="Biudžetas.pdf"):
     return CheckedFile(name, "application/pdf", ContentFile(b"%PDF-1.4\n%%EOF"), [])
-
-
-def in_days(days):
-    return timezone.localdate() + timedelta(days=days)
 
 
 def opened(coordinator, **fields):

@@ -1,13 +1,13 @@
 """Terms of admission, and the requests with which the desk and the applicant go through them."""
 
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.test import Client
 from django.urls import reverse
 
 from applications.models import AdmissionTerms, TermsFile
 from cluster_portal.base.uploads.attachments import validate_attachment
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from tests.support.applications.desk import url
+from tests.support.clients import browser_of
 from tests.support.fees.factories import fee_settings
 from tests.support.forms import filled_in
 from tests.support.uploads import PDF, open_xml
@@ -36,13 +36,7 @@ def take(desk, application, verb, **typed):
     return response
 
 
-def logged_in(user):
-    client = Client()
-    client.force_login(user)
-    return client
-
-
 def answer(application, **typed):
-    response = logged_in(application.applicant).post(reverse("applications:terms", args=[application.pk]), typed)
+    response = browser_of(application.applicant).post(reverse("applications:terms", args=[application.pk]), typed)
     application.refresh_from_db()
     return response

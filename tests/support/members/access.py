@@ -5,6 +5,7 @@ from django.urls import reverse
 
 from members.models import Member, Representative, User
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 
@@ -16,12 +17,6 @@ def account(who: str) -> User:
 
 def represent(member: Member, who: str, role: str = "owner") -> None:
     Representative.objects.create(member=member, user=account(who), role=role)
-
-
-def browser_of(person: User) -> Client:
-    client = Client()
-    client.force_login(person)
-    return client
 
 
 def save(person: User, url: str, field: str, changes: dict) -> Client:
@@ -38,3 +33,7 @@ def edit_member(member: Member, changes: dict, by: User | None = None) -> Client
 
 def edit_person(who: str, changes: dict, by: User | None = None) -> None:
     save(by or fees.staff_member(), reverse("admin:members_user_change", args=[account(who).pk]), "phone", changes)
+
+
+def roles_in(member: Member) -> set[tuple[str, str]]:
+    return set(member.representatives.values_list("user__email", "role"))

@@ -5,6 +5,7 @@ from io import StringIO
 
 from django.core.management import call_command
 from django.test import Client
+from django.urls import reverse
 
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
@@ -51,3 +52,7 @@ def create_coordinator(address: str = ONA, **options) -> tuple[str, str]:
     call_command("create_coordinator", address, stdout=out, **options)
     *said, link = out.getvalue().splitlines()
     return " ".join(said), link.removeprefix("http://127.0.0.1:8000")
+
+
+def is_logged_in(client: Client) -> bool:
+    return client.get(reverse("my-details")).status_code == 200

@@ -35,3 +35,15 @@ def make_post(slug: str, days_ago: int = 1, **fields) -> Post:
 def invitation(post, language: str = "lt") -> OutgoingMail:
     emails.queue_invitations(post, [Recipient("ona@example.org", language)], "mailings")
     return OutgoingMail.objects.get()
+
+
+def draft_post(**fields) -> Post:
+    return Post.objects.create(**{"slug": "a", "title_lt": "Alfa", "body_lt": "Tekstas", **fields})
+
+
+def desk_url(post: Post, rest: str = "") -> str:
+    return f"/admin/news/post/{post.pk}/{rest}"
+
+
+def form_url(post: Post) -> str:
+    return desk_url(post, "change/")

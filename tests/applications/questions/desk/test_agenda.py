@@ -4,7 +4,8 @@ import pytest
 from django.urls import reverse
 
 from applications.models import Question, Vote
-from tests.support.applications.questions import AGENDA, in_days, marked, opened
+from tests.support.applications.questions import AGENDA, marked, opened
+from tests.support.clock import in_days
 from tests.support.forms import filled_in
 
 NEW = "/admin/questions/new/"

@@ -11,7 +11,8 @@ from applications.workflow import voting
 from cluster_portal.mail.models import Wording
 from tests.support import factories
 from tests.support.applications import questions
-from tests.support.applications.questions import closed, emails, in_days, recipients
+from tests.support.applications.questions import closed, emails, recipients
+from tests.support.clock import in_days
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 

@@ -7,8 +7,9 @@ from django.urls import reverse
 from applications.models import Question
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
-from tests.support.applications.questions import closed, in_days, member_with_owner
+from tests.support.applications.questions import closed, member_with_owner
 from tests.support.applications.terms import WORD
+from tests.support.clock import in_days
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 

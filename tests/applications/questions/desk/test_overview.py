@@ -14,7 +14,8 @@ from applications.workflow.balloting import extend_voting
 from applications.workflow.voting import cast_vote, object_to_vote, record_votes
 from cluster_portal.desk.permissions import DeskArea
 from tests.support import factories
-from tests.support.applications.questions import closed, in_days, member_with_owner, opened
+from tests.support.applications.questions import closed, member_with_owner, opened
+from tests.support.clock import in_days
 from tests.support.desk_pages import shown, waits
 
 

@@ -7,7 +7,8 @@ from applications.models import Ballot, Vote
 from applications.questions.desk.urls import STEPS
 from applications.workflow.voting import cast_vote
 from members.models import Member
-from tests.support.applications.questions import in_days, reach_deadline
+from tests.support.applications.questions import reach_deadline
+from tests.support.clock import in_days
 from tests.support.forms import filled_in
 
 

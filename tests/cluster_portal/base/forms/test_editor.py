@@ -7,6 +7,7 @@ from cluster_portal.mail.models import Wording
 from news.models import Post
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.news.posts import form_url
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("no_rendering_under_locks")]
 # The editor would write each part of this text differently.
@@ -19,10 +20,6 @@ def post():
     return Post.objects.create(title_lt="Planas", slug="planas", body_lt=STORED)
 
 
-def form_of(post):
-    return f"/admin/news/post/{post.pk}/change/"
-
-
 def in_editor(answer):
     """Return the HTML with which the page's first editor opens."""
     return BeautifulSoup(answer.text, "html.parser").select_one(".editor")["data-html"]
@@ -30,7 +27,7 @@ def in_editor(answer):
 
 def test_an_untouched_text_is_saved_as_it_was_and_a_changed_one_as_markdown(desk, post):
     def save(**fields):
-        assert desk.post(form_of(post), filled_in(desk.get(form_of(post)), "body_lt") | fields).status_code == 302
+        assert desk.post(form_url(post), filled_in(desk.get(form_url(post)), "body_lt") | fields).status_code == 302
         return Post.objects.get().body_lt
 
     assert save(title_lt="Kitas") == STORED
@@ -39,10 +36,10 @@ def test_an_untouched_text_is_saved_as_it_was_and_a_changed_one_as_markdown(desk
 
 
 def test_a_refused_form_and_a_preview_have_the_changed_text(desk, post):
-    fields = filled_in(desk.get(form_of(post)), "body_lt") | {"body_lt_html": CHANGED}
-    refused = desk.post(form_of(post), fields | {"title_lt": ""})
+    fields = filled_in(desk.get(form_url(post)), "body_lt") | {"body_lt_html": CHANGED}
+    refused = desk.post(form_url(post), fields | {"title_lt": ""})
     assert (in_editor(refused), filled_in(refused, "body_lt")["body_lt"].strip()) == (CHANGED, "Tai **svarbu**")
-    assert CHANGED in desk.post(form_of(post), fields | {"_preview": "lt"}).text
+    assert CHANGED in desk.post(form_url(post), fields | {"_preview": "lt"}).text
 
 
 @pytest.mark.parametrize(
@@ -55,21 +52,21 @@ def test_a_refused_form_and_a_preview_have_the_changed_text(desk, post):
     ids=["empty", "too long as Markdown", "too deep"],
 )
 def test_a_text_past_a_limit_is_refused_and_its_words_are_kept(desk, post, html, error, kept):
-    answer = desk.post(form_of(post), filled_in(desk.get(form_of(post)), "body_lt") | {"body_lt_html": html})
+    answer = desk.post(form_url(post), filled_in(desk.get(form_url(post)), "body_lt") | {"body_lt_html": html})
     assert error in answer.context["adminform"].form.errors["body_lt"][0]
     assert (in_editor(answer), Post.objects.get().body_lt) == (kept, STORED)
 
 
 def test_a_colleagues_edit_is_quoted_without_markup(desk, post):
-    fields = filled_in(desk.get(form_of(post)), "body_lt")
+    fields = filled_in(desk.get(form_url(post)), "body_lt")
     Post.objects.update(body_lt="## Kolegos\n\n**tekstas**")
-    answer = desk.post(form_of(post), fields | {"body_lt_html": CHANGED})
+    answer = desk.post(form_url(post), fields | {"body_lt_html": CHANGED})
     assert "„Kolegos\ntekstas“" in answer.context["adminform"].form.non_field_errors()[0]
     assert in_editor(answer) == CHANGED
 
 
 def test_the_changed_text_of_a_deleted_post_can_be_copied_with_its_formatting(desk, post):
-    url = form_of(post)
+    url = form_url(post)
     fields = filled_in(desk.get(url), "body_lt")
     post.delete()
     answer = desk.post(url, fields | {"body_lt_html": CHANGED})

@@ -11,7 +11,8 @@ from members.models import Mailing
 from members.organisation.logo import resize_to_png
 from tests.support import factories
 from tests.support.applications.desk import record_votes_url, url
-from tests.support.applications.terms import logged_in, take
+from tests.support.applications.terms import take
+from tests.support.clients import browser_of
 from tests.support.locks import watching_locks
 from tests.support.news.posts import ADD
 from tests.support.news.proposals.factories import proposal
@@ -53,8 +54,8 @@ def test_no_upload_is_checked_under_a_lock(desk, coordinator, applicant, founder
         (desk, f"{identity}?part=texts", "picture"),
         (desk, record_votes_url(voting), "scan"),
         (desk, url(approved, "admit"), "logo"),
-        (logged_in(voter), reverse("proposals:new"), "picture_file"),
-        (logged_in(applicant), reverse("applications:section", args=[draft.pk, "organisation"]), "logo"),
+        (browser_of(voter), reverse("proposals:new"), "picture_file"),
+        (browser_of(applicant), reverse("applications:section", args=[draft.pk, "organisation"]), "logo"),
     ]
     under_lock = []
     with watching_locks(monkeypatch, uploads=True) as offences:

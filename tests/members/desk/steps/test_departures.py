@@ -8,9 +8,10 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.merging import describe_merge_obstacles
-from members.models import Departure, Member, MembershipStep, Representative
+from members.models import Departure, Member, MembershipStep
 from members.tasks import end_memberships
 from tests.support import factories
+from tests.support.clients import log_in
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 
@@ -19,28 +20,9 @@ LEAVE = "/mano-organizacija/alfa/isstoti/"
 STAY = "/mano-organizacija/alfa/likti/"
 
 
-@pytest.fixture
-def member():
-    return factories.member("Alfa")
-
-
-@pytest.fixture
-def people(member):
-    """Return the member's owner and editor."""
-    found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
-    for user, role in zip(found, ["owner", "editor"], strict=True):
-        Representative.objects.create(member=member, user=user, role=role)
-    return found
-
-
-def signed(client, person):
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def announce(client, person, days: int = 0, reason: str = "Keičiame veiklą."):
     day = timezone.localdate() + timedelta(days=days)
-    return signed(client, person).post(LEAVE, {"day": day.isoformat(), "reason": reason})
+    return log_in(client, person).post(LEAVE, {"day": day.isoformat(), "reason": reason})
 
 
 @pytest.mark.slow
@@ -55,7 +37,7 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
     }
     assert Member.objects.get().status == "active"
     step = reverse("admin:members_member_end", args=[member.pk])
-    assert f'href="{step}"' in signed(client, coordinator).get(reverse("admin:index")).content.decode()
+    assert f'href="{step}"' in log_in(client, coordinator).get(reverse("admin:index")).content.decode()
     form = client.get(step).context["step"]
     typed = {name: form[name].value() for name in ("day", "reason")}
     assert typed == {"day": timezone.localdate(), "reason": "Keičiame veiklą."}
@@ -68,14 +50,14 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
     assert "departures" not in waits(client)
     client.logout()
     assert client.get(member.get_absolute_url()).status_code == 410
-    for answer in (signed(client, people[0]).get(LEAVE), client.post(STAY)):
+    for answer in (log_in(client, people[0]).get(LEAVE), client.post(STAY)):
         assert (answer.status_code, "nebėra klasterio narė" in answer.content.decode()) == (403, True)
 
 
 def confirm(client, coordinator, member, day):
     """End the membership as the coordinator, with the reason from the notice, and return the next page's HTML."""
     step = reverse("admin:members_member_end", args=[member.pk])
-    reason = signed(client, coordinator).get(step).context["step"]["reason"].value()
+    reason = log_in(client, coordinator).get(step).context["step"]["reason"].value()
     return client.post(step, {"day": day, "reason": reason, "tells": "on"}, follow=True).content.decode()
 
 
@@ -117,7 +99,7 @@ def test_of_two_who_confirm_it_the_second_is_told_of_the_first(client, member, p
     announce(client, people[0], days=30)
     step = reverse("admin:members_member_end", args=[member.pk])
     day = timezone.localdate() + timedelta(days=40)
-    opened = filled_in(signed(client, coordinator).get(step))
+    opened = filled_in(log_in(client, coordinator).get(step))
     assert client.post(step, {**opened, "day": day}).status_code == 302
     refused = client.post(step, opened)
     assert f"patvirtino, kad {day} narystė baigsis" in refused.content.decode()
@@ -129,7 +111,7 @@ def test_of_two_who_confirm_it_the_second_is_told_of_the_first(client, member, p
 def test_what_was_confirmed_ahead_is_taken_back_until_its_day(client, member, people, coordinator):
     announce(client, people[0], days=30)
     confirm(client, coordinator, member, timezone.localdate() + timedelta(days=30))
-    assert "Koordinatorius tai patvirtino" in signed(client, people[0]).get(LEAVE).content.decode()
+    assert "Koordinatorius tai patvirtino" in log_in(client, people[0]).get(LEAVE).content.decode()
     client.post(STAY)
     let_the_day_come()
     assert (end_memberships(), Member.objects.get().status) == (0, "active")
@@ -142,15 +124,15 @@ def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
 ):
     announce(client, people[0], days=days)
     step = reverse("admin:members_member_end", args=[member.pk])
-    opened = filled_in(signed(client, coordinator).get(step))
-    signed(client, people[0]).post(STAY)
-    refused = signed(client, coordinator).post(step, opened)
+    opened = filled_in(log_in(client, coordinator).get(step))
+    log_in(client, people[0]).post(STAY)
+    refused = log_in(client, coordinator).post(step, opened)
     assert refused.context["step"].errors == {
         "__all__": ["Kol šis puslapis buvo atvertas, pranešimas apie išstojimą buvo atšauktas. Narystė nenutraukta."]
     }
     assert (Member.objects.get().status, MembershipStep.objects.count()) == ("active", 0)
     announce(client, people[0], days=60)  # This notice differs from the one that the coordinator's page showed.
-    assert "pakeitė savo prašymą" in signed(client, coordinator).post(step, opened).content.decode()
+    assert "pakeitė savo prašymą" in log_in(client, coordinator).post(step, opened).content.decode()
     assert Departure.objects.filter(confirmed_day=None).count() == 2
 
 
@@ -161,7 +143,7 @@ def test_a_member_that_coordinates_by_then_waits_at_the_desk(client, member, peo
     Member.objects.update(is_founder=True, is_coordinator=True)
     Departure.objects.update(confirmed_day=timezone.localdate() - timedelta(days=1))
     assert (end_memberships(), Member.objects.get().status) == (0, "active")
-    assert "departures" in waits(signed(client, coordinator))
+    assert "departures" in waits(log_in(client, coordinator))
 
 
 @pytest.mark.slow
@@ -188,7 +170,7 @@ def test_a_day_years_ahead_is_a_typo(client, member, people, coordinator):
 def test_it_is_taken_back_until_it_is_confirmed(client, member, people, coordinator):
     announce(client, people[0])
     OutgoingMail.objects.all().delete()
-    assert signed(client, people[0]).post(STAY).url == "/mano-organizacija/alfa/"
+    assert log_in(client, people[0]).post(STAY).url == "/mano-organizacija/alfa/"
     assert (Departure.objects.get().outcome, OutgoingMail.objects.count()) == ("taken-back", 3)
     client.post(STAY)
     assert OutgoingMail.objects.count() == 3
@@ -199,7 +181,7 @@ def test_it_is_taken_back_until_it_is_confirmed(client, member, people, coordina
 def test_only_an_owner_announces_it_or_takes_it_back(client, member, people):
     assert announce(client, people[1]).status_code == 403
     announce(client, people[0])
-    assert signed(client, people[1]).post(STAY).status_code == 403
+    assert log_in(client, people[1]).post(STAY).status_code == 403
     assert Departure.objects.get().outcome == "waiting"
 
 

@@ -20,6 +20,7 @@ from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
 from members.tasks import tell_of_voters
 from tests.support import factories
+from tests.support.desk_pages import overview_url
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -29,12 +30,8 @@ def step(member: Member, name: str) -> str:
     return reverse("admin:members_member_step", args=[member.pk, name])
 
 
-def record(member: Member) -> str:
-    return reverse("admin:members_member_overview", args=[member.pk])
-
-
 def history(desk: Client, member: Member) -> str:
-    return desk.get(record(member)).content.decode().split('id="timeline"')[1]
+    return desk.get(overview_url(member)).content.decode().split('id="timeline"')[1]
 
 
 @pytest.mark.slow
@@ -42,7 +39,7 @@ def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator,
     member = factories.member("Naujoji")
     opened = factories.voting(factories.person(), coordinator)
     address = step(member, "found")
-    assert address in desk.get(record(member)).content.decode()
+    assert address in desk.get(overview_url(member)).content.decode()
     question = desk.get(address).content.decode()
     assert "nuo šiol pradedamame" in question
     assert "Jau vykstantys balsavimai nesikeičia" in question
@@ -94,7 +91,7 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
     other = founders[0]
     member = factories.member()
     for name, who in (("end-founding", coordinator), ("coordinate", coordinator), ("coordinate", member)):
-        assert step(who, name) not in desk.get(record(who)).content.decode()
+        assert step(who, name) not in desk.get(overview_url(who)).content.decode()
         assert "Dabar to padaryti negalima" in desk.get(step(who, name)).content.decode()
         desk.post(step(who, name))
     assert Member.objects.get(is_coordinator=True) == coordinator
@@ -183,7 +180,7 @@ def test_each_step_is_told_before_it_is_taken_and_one_that_cannot_be_has_no_butt
         assert headings[language][not may] in main
         assert headings[language][may] not in main
         assert main.count('class="button default"') == may
-        assert f'<a href="{record(who)}">' in main  # The page links back to the member's record.
+        assert f'<a href="{overview_url(who)}">' in main  # The page links back to the member's record.
         assert who.name in main
         with translation.override("en"):
             title = str(STEPS[name].title)

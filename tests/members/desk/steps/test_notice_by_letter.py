@@ -14,10 +14,10 @@ from members.fees.collectable import collectable_fees
 from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Departure, Member
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.markup import markup
-from tests.support.members.access import browser_of
 from tests.support.members.register import page
 
 pytestmark = pytest.mark.django_db

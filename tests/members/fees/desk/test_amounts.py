@@ -16,11 +16,6 @@ pytestmark = pytest.mark.django_db
 ADD = reverse("admin:fees-add", args=[2024])
 
 
-@pytest.fixture
-def fee(desk):
-    return fees.fee(factories.member(contact_email="narys@example.org"))
-
-
 def press(desk, step, fee, **typed):
     url = reverse(f"admin:fee-{step}", args=[fee.pk])
     answer = desk.post(url, {**filled_in(desk.get(url), "seen"), **typed})

@@ -10,11 +10,12 @@ from cluster_portal.mail.models import OutgoingMail
 from members.fees.notices import overdue_fees_to_remind_of
 from members.fees.reminders import debtors, sums_to_remind_of
 from members.models import Fee
+from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.mail.waiting import waiting
 from tests.support.markup import markup
-from tests.support.members.access import account, browser_of, represent
+from tests.support.members.access import account, represent
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_english")]
 NOW = datetime(2026, 3, 10, 12, tzinfo=timezone.get_default_timezone())

@@ -19,6 +19,7 @@ from members.models import Fee, FeeSettings, Member, PaymentNotice
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
+from tests.support.mail.waiting import mark_queued_as_sent
 from tests.support.markup import markup
 
 YEAR = 2031
@@ -39,10 +40,6 @@ def overdue(name, due_in=-1, **fields):
 
 def waiting():
     return {mail.to: mail for mail in OutgoingMail.objects.filter(topic__startswith="fee:", status="queued")}
-
-
-def deliver():
-    OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
 
 
 def ticked(page):
@@ -91,7 +88,7 @@ def test_one_notice_is_sent_and_sent_again_once_a_press(desk):
     for _press in range(2):
         data = filled_in(desk.get(url), "seen")
         assert desk.post(url, data).status_code == 302
-        deliver()
+        mark_queued_as_sent()
         assert desk.post(url, data).context["step"].has_error("__all__", "stale")
     assert OutgoingMail.objects.filter(kind="notice").count() == 2
     assert PaymentNotice.objects.count() == 1
@@ -120,7 +117,7 @@ def test_a_reminder_has_the_balance_of_the_press_and_goes_once(desk):
     data = {"members": [partly.member_id, paying.member_id]}
     assert desk.post(REMIND, data).status_code == 302
     [mail] = waiting().values()
-    deliver()
+    mark_queued_as_sent()
     desk.post(REMIND, data)
 
     assert OutgoingMail.objects.filter(kind="reminder").count() == 1

@@ -17,11 +17,12 @@ from members.fees.desk.rows import load_fee_rows
 from members.fees.reminders import fees_not_reminded_lately, send_reminders
 from members.models import Billing, Departure, Fee, FeeSettings, Member, MembershipStep, Payment, PaymentNotice
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.mail.waiting import waiting
-from tests.support.members.access import account, browser_of, represent
+from tests.support.members.access import account, represent
 
 pytestmark = pytest.mark.django_db
 

@@ -11,6 +11,7 @@ from news.events.desk import downloads, meeting
 from news.models import Registration
 from tests.support import factories
 from tests.support.news.moments import at
+from tests.support.news.posts import desk_url
 
 pytestmark = pytest.mark.django_db
 JOINED = at(1, 0).date()
@@ -22,10 +23,6 @@ def event(db, clock):
     event = factories.event(admits_guests=False)
     clock.set_to(at(14, 11))
     return event
-
-
-def url(event, rest: str = "") -> str:
-    return f"/admin/news/post/{event.pk}/{rest}"
 
 
 def arrive(event, member, **fields) -> Registration:
@@ -43,7 +40,7 @@ def test_each_active_member_counts_once_and_nobody_else_does(event, desk):
     inactive = [factories.member(status=status) for status in ("suspended", "former", "mistake")]
     for member in (alfa, alfa, namesake, None, *inactive):
         arrive(event, member)
-    page = desk.get(url(event)).text
+    page = desk.get(desk_url(event)).text
     assert "Dalyvauja 2 nariai iš 3." in page
     assert page.count("neįskaičiuojama į aktyvius narius") == 3
 
@@ -63,14 +60,14 @@ def test_the_noun_agrees_with_the_number(words):
 def test_a_member_is_here_until_its_last_tick_is_taken_back(event, desk):
     alfa = factories.member()
     for row, words in [(arrive(event, alfa), "1 narys"), (arrive(event, alfa), "0 narių")]:
-        answer = desk.post(url(event, "attendance/"), {"absent": row.pk}, HTTP_ACCEPT="application/json").json()
+        answer = desk.post(desk_url(event, "attendance/"), {"absent": row.pk}, HTTP_ACCEPT="application/json").json()
         assert answer["turnout"] == f"Dalyvauja {words} iš 1."
         assert answer["turnout"] in answer["message"]
 
 
 def test_a_person_is_added_again_for_a_second_member(event, desk):
     arrive(event, factories.member(), email="ona@example.org")
-    desk.post(url(event, "add-person/"), {"name": "Ona", "member": factories.member().pk})
+    desk.post(desk_url(event, "add-person/"), {"name": "Ona", "member": factories.member().pk})
     assert sentence(event) == "Dalyvauja 2 nariai iš 2."
 
 
@@ -118,7 +115,7 @@ def test_a_member_that_has_left_since_is_added_from_the_signed_sheet(event, cloc
     clock.set_to(at(14, 15))
     MembershipStep.objects.create(member=member, kind="end", day=at(14, 0).date(), made_at=at(14, 15), joined_on=JOINED)
     assert sentence(event) == ""
-    desk.post(url(event, "add-person/"), {"name": "Ona", "member": member.pk})
+    desk.post(desk_url(event, "add-person/"), {"name": "Ona", "member": member.pk})
     assert sentence(event) == "Dalyvavo 1 narys iš 1."
 
 
@@ -127,8 +124,8 @@ def test_the_sheet_lists_every_active_member_and_tells_equal_names_apart(event, 
     factories.member("Alfa", company_code="123456789")
     factories.member("Alfa", number=7)
     factories.member("Beta", status="suspended")
-    sheet = url(event, "participants.pdf?list=members")
-    assert sheet in desk.get(url(event)).text
+    sheet = desk_url(event, "participants.pdf?list=members")
+    assert sheet in desk.get(desk_url(event)).text
     text = " ".join(PdfReader(BytesIO(desk.get(sheet).content)).pages[0].extract_text().split())
     assert "Parašas 1 Alfa (123456789) 2 Alfa (nario Nr. 7) 3 Žara Organizatoriaus" in text
 
@@ -145,7 +142,7 @@ def test_the_total_says_that_it_lacks_members_imported_later_without_a_joining_d
 def test_a_member_that_is_typed_as_a_guests_organisation_must_be_chosen(event, desk):
     member = factories.member("Žara")
     typed = {"name": "Ona", "organisation": "UAB „zara“"}
-    assert "Žara yra narys" in desk.post(url(event, "add-person/"), typed).text
-    desk.post(url(event, "add-person/"), {**typed, "member": member.pk})
-    desk.post(url(event, "add-person/"), {"name": "Jonas", "organisation": "Ministerija"})
+    assert "Žara yra narys" in desk.post(desk_url(event, "add-person/"), typed).text
+    desk.post(desk_url(event, "add-person/"), {**typed, "member": member.pk})
+    desk.post(desk_url(event, "add-person/"), {"name": "Jonas", "organisation": "Ministerija"})
     assert dict(event.registrations.values_list("name", "member")) == {"Ona": member.pk, "Jonas": None}

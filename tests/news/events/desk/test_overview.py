@@ -13,6 +13,7 @@ from news.models import Post, Registration
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.moments import at
+from tests.support.news.posts import desk_url
 from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
@@ -26,10 +27,6 @@ def event(db):
     register(event, "ona", "Žilvinas Ąžuolas", "Ona")
     register(event, "jonas")
     return event
-
-
-def url(event, rest: str = "") -> str:
-    return f"/admin/news/post/{event.pk}/{rest}"
 
 
 def key(name: str) -> int:
@@ -53,12 +50,12 @@ def names(response) -> list[str]:
 
 def offered(desk, event) -> tuple[list[str], list[str], list[str]]:
     """Return the overview's states, its filled buttons, and the last parts of the URLs of its next actions."""
-    page = desk.get(url(event))
+    page = desk.get(desk_url(event))
     links = html.fromstring(page.text).xpath("//*[@aria-labelledby='next-title']//a/@href")
     return (
         texts(page, "//*[@class='name']/*[contains(@class, 'status')]"),
         texts(page, "//*[@id='content']//a[@class='button' or @class='button add-person']"),
-        [link.removeprefix(url(event)) for link in links],
+        [link.removeprefix(desk_url(event)) for link in links],
     )
 
 
@@ -85,20 +82,20 @@ def test_each_state_offers_what_comes_next(desk, event, clock, moment, changes, 
 def test_a_draft_opens_at_its_text_and_asks_to_be_published(desk):
     draft = factories.event(status="draft", body_lt="Trys valandos ceche.")
     assert offered(desk, draft) == (["Juodraštis"], ["Paskelbti…"], [])
-    assert texts(desk.get(url(draft)), "//*[@class='post-text']") == ["Trys valandos ceche."]
+    assert texts(desk.get(desk_url(draft)), "//*[@class='post-text']") == ["Trys valandos ceche."]
 
 
 def test_a_scheduled_event_offers_no_invitation(desk):
     event = factories.event(published_at=at(6, 9))
     assert offered(desk, event)[1:] == ([], [])
-    assert "invite/" not in desk.get(url(event)).text
+    assert "invite/" not in desk.get(desk_url(event)).text
 
 
 def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, coordinator):
     factories.member("Alfa", contact_email="ona@example.org")
     event = factories.event(venue="")
     assert offered(desk, event) == (["Galima registruotis"], ["Siųsti kvietimą"], ["change/#id_online_url"])
-    assert texts(desk.get(url(event)), "//*[@class='figures']") == []
+    assert texts(desk.get(desk_url(event)), "//*[@class='figures']") == []
     emails.send_post(event, audiences.all_members_audience(event, coordinator))
     Post.objects.update(online_url="https://example.org/meet")
     assert offered(desk, event) == (["Galima registruotis"], [], ["invite/"])
@@ -107,19 +104,19 @@ def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, co
 def test_an_invitation_ordered_with_the_publication_is_not_asked_for(desk, coordinator):
     event = factories.event(to_members_by=coordinator)
     assert offered(desk, event)[1:] == ([], [])
-    assert "invite/" not in desk.get(url(event)).text
+    assert "invite/" not in desk.get(desk_url(event)).text
 
 
 def test_no_invitation_is_offered_while_other_emails_of_the_publication_are_about_to_go(desk, event):
     copy = factories.event("kitas", waiting_list_of=event)
-    assert "invite/" not in desk.get(url(copy)).text
+    assert "invite/" not in desk.get(desk_url(copy)).text
 
 
 def test_the_figures_say_why_there_are_more_participants_than_places(desk, event, clock):
     clock.set_to(at(14, 11))
-    assert "su vieta" not in desk.get(url(event)).text
+    assert "su vieta" not in desk.get(desk_url(event)).text
     event.registrations.waiting().update(attended=True)
-    assert "2 su vieta + 1 be vietos" in desk.get(url(event)).text
+    assert "2 su vieta + 1 be vietos" in desk.get(desk_url(event)).text
 
 
 def test_publishing_an_event_says_until_when_it_can_be_unpublished(desk):
@@ -140,7 +137,7 @@ def test_after_the_event_the_slides_go_to_those_who_came(desk, event, clock):
     event.registrations.filter(name="Ona").update(attended=True)
     clock.set_to(at(15, 9))
     assert offered(desk, event)[1] == ["Siųsti skaidres dalyvavusiems"]
-    assert texts(desk.get(url(event)), "//*[@class='figures']/li") == [
+    assert texts(desk.get(desk_url(event)), "//*[@class='figures']/li") == [
         "Užimta vietų 2 / 2",
         "Dalyvavo 1 / 2",
         "Vietos negavo 1",
@@ -160,7 +157,7 @@ def test_after_the_event_the_slides_go_to_those_who_came(desk, event, clock):
 def test_names_are_found_without_diacritics_and_filtered(desk, event, clock, query, expected):
     event.registrations.filter(name="Ona").update(attended=True)
     clock.set_to(at(14, 9))
-    page = desk.get(url(event, f"?{query}"))
+    page = desk.get(desk_url(event, f"?{query}"))
     assert names(page) == expected
     assert bool(texts(page, "//*[@id='nobody-found'][@hidden]")) == bool(expected)
 
@@ -169,20 +166,22 @@ def test_a_tick_states_its_value_and_returns_to_its_row_with_the_search_and_the_
     clock.set_to(at(14, 9))
     ona = key("Ona")
     for _press in range(2):
-        page = desk.post(url(event, "attendance/"), {"present": ona, "q": "alfa", "show": "absent"}, follow=True)
+        page = desk.post(desk_url(event, "attendance/"), {"present": ona, "q": "alfa", "show": "absent"}, follow=True)
         assert present() == ["Ona"]
-    assert page.redirect_chain == [(url(event, f"?q=alfa&show=absent&last={ona}#p{ona}"), 302)]
+    assert page.redirect_chain == [(desk_url(event, f"?q=alfa&show=absent&last={ona}#p{ona}"), 302)]
     button = html.fromstring(page.text).get_element_by_id(f"p{ona}")
     assert button.get("aria-pressed") == "true"
     for _press in range(2):
-        desk.post(url(event, "attendance/"), {button.get("name"): button.get("value")})
+        desk.post(desk_url(event, "attendance/"), {button.get("name"): button.get("value")})
         assert present() == []
 
 
 def test_the_script_learns_of_the_ticks_of_another_phone(desk, event, clock):
     clock.set_to(at(14, 11))
-    desk.post(url(event, "attendance/"), {"present": key("Ona")})
-    answer = desk.post(url(event, "attendance/"), {"present": key("Jonas")}, headers={"Accept": "application/json"})
+    desk.post(desk_url(event, "attendance/"), {"present": key("Ona")})
+    answer = desk.post(
+        desk_url(event, "attendance/"), {"present": key("Jonas")}, headers={"Accept": "application/json"}
+    )
     assert answer.json()["present"] == [key("Ona"), key("Jonas")]
     assert answer.json()["counts"] == {"coming": 2, "participants": 3, "present": 2, "absent": 1, "waiting": 0}
 
@@ -191,17 +190,17 @@ def test_a_tick_that_cannot_be_saved_says_so(desk, event, clock):
     clock.set_to(at(14, 9))
     registering.cancel(event, key("Ona"))
     tick = {"present": key("Ona")}
-    answer = desk.post(url(event, "attendance/"), tick, headers={"Accept": "application/json"})
+    answer = desk.post(desk_url(event, "attendance/"), tick, headers={"Accept": "application/json"})
     assert (answer.status_code, present()) == (409, [])
-    assert answer.json()["error"] in desk.post(url(event, "attendance/"), tick, follow=True).text
+    assert answer.json()["error"] in desk.post(desk_url(event, "attendance/"), tick, follow=True).text
     # This is where the log-in page leads after a tick that came too late for its session.
-    assert "žyma neišsaugota" in desk.get(url(event, "attendance/"), follow=True).text
+    assert "žyma neišsaugota" in desk.get(desk_url(event, "attendance/"), follow=True).text
 
 
 def test_the_ticks_of_one_day_are_one_entry_of_the_log(desk, event, clock):
     for day, name in ((14, "Ona"), (14, "Jonas"), (15, "Žilvinas Ąžuolas")):
         clock.set_to(at(day, 11))
-        desk.post(url(event, "attendance/"), {"present": key(name)})
+        desk.post(desk_url(event, "attendance/"), {"present": key(name)})
         LogEntry.objects.update(action_time=at(day, 11))
     assert LogEntry.objects.filter(change_message="Attendance was marked.").count() == 2
 
@@ -217,7 +216,7 @@ def test_the_ticks_of_one_day_are_one_entry_of_the_log(desk, event, clock):
 def test_a_refused_walk_in_stays_in_the_open_form_of_the_overview(desk, event, clock, typed, changes, error):
     Post.objects.update(**changes)
     clock.set_to(at(14, 11))
-    page = desk.post(url(event, "add-person/"), typed)
+    page = desk.post(desk_url(event, "add-person/"), typed)
     assert error in texts(page, "//form[@class='adding is-open']//*[contains(@class, 'errorlist')]")[0]
     assert filled_in(page, "organisation").items() >= typed.items()
     assert names(page) == ["Ona", "Žilvinas Ąžuolas", "Jonas"]
@@ -226,7 +225,7 @@ def test_a_refused_walk_in_stays_in_the_open_form_of_the_overview(desk, event, c
 def test_three_hundred_people_take_as_many_queries_as_three(desk, event, clock):
     def queries() -> int:
         with CaptureQueriesContext(connection) as made:
-            assert desk.get(url(event)).status_code == 200
+            assert desk.get(desk_url(event)).status_code == 200
         return len(made)
 
     clock.set_to(at(14, 11))

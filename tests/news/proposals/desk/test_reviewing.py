@@ -5,7 +5,6 @@ from datetime import timedelta
 import pytest
 from django.core.files.base import ContentFile
 from django.db import connection
-from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone, translation
@@ -18,6 +17,7 @@ from news.models import Picture, Post, Proposal
 from news.proposals.accepting import accept
 from news.tasks import mail_new_posts
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.news.proposals.factories import proposal
 
@@ -38,14 +38,8 @@ def alfa():
     return member_with_person("Alfa", "ona@example.org", offers=["suvirinimas"])
 
 
-def client_of(person):
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def staff_of(*areas):
-    return client_of(factories.person(is_staff=True, desk_areas=list(areas)))
+    return browser_of(factories.person(is_staff=True, desk_areas=list(areas)))
 
 
 def review_url(proposed):

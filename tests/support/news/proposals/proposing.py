@@ -1,7 +1,6 @@
 """Helpers for the tests of the pages on which members propose posts."""
 
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.test import Client
 from PIL import Image
 
 from members.models import Representative
@@ -19,13 +18,6 @@ def editor_of(member):
     person = factories.person()
     Representative.objects.create(member=member, user=person, role="editor")
     return person
-
-
-def client_of(person):
-    """Return a client in which the person is logged in."""
-    client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
 
 
 def edit_url(proposal):
