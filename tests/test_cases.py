@@ -28,7 +28,7 @@ from tests.support.members.accounts import confirm_access
 from tests.support.paths import CASES, TESTS
 from tests.support.processes import Inbox, smtp_server
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 def text(name: str) -> str:

@@ -249,7 +249,6 @@ def go_through_the_lists(desk: Visitor) -> None:
             desk.post(path, {"action": action, "_selected_action": chosen, "index": "0"})
 
 
-@pytest.mark.slow
 def test_the_desk_is_in_our_words(visit, demo):
     add_what_the_demo_lacks()
     desk = visit("coordinator@example.org")
@@ -373,7 +372,6 @@ MISTAKES_INSIDE = [
 ]
 
 
-@pytest.mark.slow
 def test_the_portal_is_in_our_words(visit, demo):
     found: dict[str, str] = {}
     for email, mistakes in (("", MISTAKES), ("applicant@example.org", MISTAKES_INSIDE)):

@@ -41,7 +41,6 @@ def test_what_a_package_says_stays_translated():
     assert [entry.msgid for entry in kept] == ["Please select only one."]
 
 
-@pytest.mark.slow
 @pytest.mark.lint
 def test_no_message_stands_in_an_f_string():
     """xgettext does not look inside f-strings, so such a message would stay untranslated."""

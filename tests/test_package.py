@@ -7,14 +7,12 @@ import sys
 import sysconfig
 from pathlib import Path
 
-import pytest
 import requests
 
 from tests.support.paths import SECOND_CLUSTER
 from tests.support.processes import eventually, free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, read_until_ready, supervisor
 
-pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parent.parent
 
 

@@ -19,7 +19,6 @@ from tests.support.paths import REAL_NAMES, REAL_PHRASES, TESTS
 from tests.support.restorable_portal import restorable
 
 pytestmark = [
-    pytest.mark.slow,
     pytest.mark.skipif(not (REAL_PHRASES.exists() and REAL_NAMES.exists()), reason="the real phrases are absent"),
 ]
 

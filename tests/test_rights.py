@@ -22,7 +22,7 @@ from tests.support.forms import filled_in
 from tests.support.news.proposals.factories import proposal
 from tests.support.processes import after
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def locked(record: models.Model) -> Callable[[], Any]:

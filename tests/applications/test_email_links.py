@@ -22,7 +22,7 @@ from news.mail.emails import send_post
 from news.models import Post
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("cast")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 LOG_IN = ("/paskyra/login", "/en/account/login")
 
 

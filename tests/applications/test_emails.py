@@ -40,7 +40,6 @@ def application(applicant):
     return factories.application(applicant, name="Alfa & Ko")
 
 
-@pytest.mark.slow
 def test_the_whole_story_emails_each_person_once_a_step(mails, application, applicant, coordinator, founders):
     joining.submit(application, applicant)
     assert mails() == [

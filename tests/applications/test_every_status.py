@@ -116,7 +116,6 @@ ANSWERS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])
 def test_every_page_of_a_step_answers_in_every_status(status, desk, standing):
     """A refused step shows its specific message and keeps the input, whether or not the input is valid."""
@@ -137,7 +136,6 @@ def test_every_page_of_a_step_answers_in_every_status(status, desk, standing):
     assert application.status == status
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("status", Status.values)
 def test_looking_at_an_application_writes_and_locks_nothing(status, client, standing, applicant, coordinator, founders):
     application = standing[status]

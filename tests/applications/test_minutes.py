@@ -356,7 +356,6 @@ def test_a_long_name_of_the_cluster_stays_within_the_margins(decided):
         assert margin.getextrema() == (255, 255)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("text", NASTY, ids=range(len(NASTY)))
 def test_no_text_stops_a_decision(text, application, coordinator, founders):
     name = clean_line(text[:120]) or "X"
@@ -381,7 +380,6 @@ def test_a_sign_that_the_font_lacks_is_marked_and_explained_and_kept_in_the_cont
     assert record.content["applicant"]["name"] == "Žalia 漢 ūkis"
 
 
-@pytest.mark.slow
 def test_the_fonts_have_every_character_that_is_taken_for_covered():
     everyday = map(chr, (*range(0x2C00), *range(0x1F000, 0x1FB00)))
     characters = [character for character in everyday if glyphs.character_or_fallback(character) == character]
@@ -404,7 +402,6 @@ def test_the_fonts_have_every_character_that_is_taken_for_covered():
     assert compiled.startswith(b"%PDF")
 
 
-@pytest.mark.slow
 @given(strategies.text(max_size=300))
 @settings(max_examples=300, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 def test_what_is_set_consists_of_characters_that_the_font_has(text):

@@ -35,7 +35,6 @@ def create_records(coordinator, voters, ballots: range) -> list:
     return applications
 
 
-@pytest.mark.slow
 def test_the_desk_and_the_ballots_ask_the_same_with_2_ballots_and_with_6(client, coordinator, founders):
     applications = create_records(coordinator, founders, range(2))
     lists = [reverse("admin:index"), reverse("admin:applications_application_changelist")]
@@ -53,7 +52,6 @@ def test_the_desk_and_the_ballots_ask_the_same_with_2_ballots_and_with_6(client,
     assert len(applications) == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("reader", ["coordinator", "voter"])
 def test_the_page_of_an_application_asks_the_same_with_2_votes_and_with_6(
     reader, client, applicant, coordinator, founders

@@ -2,7 +2,6 @@
 
 import re
 
-import pytest
 from django.urls import reverse
 
 from applications.form.sections import section_url
@@ -14,7 +13,6 @@ from tests.support import factories
 MENTION = re.compile(r"interes\w+ klasteryje|id_areas|žodyn", re.IGNORECASE)
 
 
-@pytest.mark.slow
 def test_an_applicant_is_admitted_without_a_word_about_interests(client, applicant, coordinator, founders):
     def visit(user, url):
         client.force_login(user)

@@ -45,7 +45,6 @@ from tests.released import COMMITS, PREVIOUS_VERSION
 from tests.support.processes import Inbox, database_url, smtp_server
 from tests.support.sql_statements import writing
 
-pytestmark = pytest.mark.slow
 KEYS = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok"]
 
 

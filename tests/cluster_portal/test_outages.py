@@ -17,7 +17,6 @@ from tests.support.database_proxy import SOCKET, Relay
 from tests.support.factories import PASSWORD
 from tests.support.processes import as_the_portal, broker_at, database_url, eventually, web_server
 
-pytestmark = pytest.mark.slow
 KEPT, MADE = "/", "/nariai/?q=metalas"  # KEPT is served from the page cache. MADE always needs the database.
 
 

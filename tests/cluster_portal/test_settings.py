@@ -103,7 +103,6 @@ def test_a_developer_names_the_services_or_runs_them(monkeypatch: pytest.MonkeyP
         loaded(monkeypatch, DEBUG="1", DATABASE_URL=PRODUCTION["DATABASE_URL"])
 
 
-@pytest.mark.slow
 def test_production_begins_without_a_warning_and_without_the_local_services() -> None:
     """One subprocess checks three things, because starting one takes seconds.
 

@@ -75,7 +75,6 @@ def test_the_image_has_the_guide():
     assert f"\nCOPY {files} docs/\n" in (DEPLOY / "Containerfile").read_text()
 
 
-@pytest.mark.slow
 def test_the_portal_runs_as_a_user_without_a_name_who_can_write_its_data_alone(transactional_db, tmp_path):
     if subprocess.run([*IN_A_CONTAINER, "true"], capture_output=True).returncode:
         pytest.skip("this system lets nobody make namespaces")

@@ -32,7 +32,6 @@ def test_the_default_cluster_goes_only_into_an_empty_server_that_never_had_the_o
     assert (("portal", "seed-cluster") in commands) == seeds
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has the program setsid")
 @pytest.mark.parametrize(
     ("line", "keys", "said"),

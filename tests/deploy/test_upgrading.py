@@ -174,7 +174,6 @@ WAYS = {"beside the old code": (True, False), "in a pause": (False, False), "in 
 in_every_way = pytest.mark.parametrize(("old_code_works", "yes"), WAYS.values(), ids=WAYS)
 
 
-@pytest.mark.slow
 @both
 @in_every_way
 @pytest.mark.parametrize(

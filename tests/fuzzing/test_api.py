@@ -1,6 +1,5 @@
 """Fuzz each API operation with schemathesis, and check the responses against the OpenAPI schema."""
 
-import pytest
 import schemathesis
 from hypothesis import given
 from hypothesis import strategies as st
@@ -14,7 +13,6 @@ from news.models import Post
 from tests.support import factories
 from tests.support.hostile_values import tries
 
-pytestmark = pytest.mark.slow
 HEADERS = [
     "Accept",
     "Accept-Language",

@@ -41,7 +41,6 @@ from tests.support.page_parser import Form, Page
 from tests.support.savepoints import taken_back
 from tests.support.urls import addresses, name_of
 
-pytestmark = pytest.mark.slow
 # These are the crawling users and their start pages. "" is an anonymous visitor.
 VISITORS = {
     "": "/",

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_password_can_be_shown_and_a_fault_takes_the_focus(person, applicant):

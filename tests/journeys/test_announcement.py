@@ -12,7 +12,7 @@ from tests.support import factories
 from tests.support.photographs import logo
 from tests.support.uploads import PDF
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def vote_in_favour(founders):

@@ -9,7 +9,7 @@ from applications.workflow import joining
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 LONG = "Nepaprastailgaspavadinimasbetarpų" * 3
 
 

@@ -12,7 +12,7 @@ from cluster_portal.mail.models import OutgoingMail
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 # This script notes a change of the status message on a loaded page, which a screen reader would announce.
 WATCH_RESULT = """addEventListener("DOMContentLoaded", () => {
   const observer = new MutationObserver(() => { window.isAnnounced = true; });

@@ -13,7 +13,7 @@ from tests.journeys.hand import Hand
 from tests.support import factories
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinator, live_server, settings, tmp_path):

@@ -8,7 +8,7 @@ from applications.workflow import closing
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_an_applicant_clarifies_and_those_who_decide_see_the_difference(person, applicant, coordinator, founders):

@@ -12,7 +12,7 @@ from tests.journeys.pictures import PHOTOGRAPH
 from tests.support import factories
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 REGISTER = "Pavadinimas;Įmonės kodas;Savivaldybė;El. paštas\r\n" + "".join(
     f"UAB „Žąsis {number}“;{factories.company_code(5000 + number)};Šiaulių miestas;{number}@example.org\r\n"
     for number in range(200)

@@ -26,7 +26,7 @@ from tests.support import factories
 from tests.support.demo import seed_demo_with_event_under_way
 from tests.support.desk_pages import HOUSEKEEPING
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 WORD = "Nebeprisikiškiakopūsteliaujantiesiems"
 ADDRESS = "labai-ilgas-imones-pavadinimas-kuris-netelpa-i-ekrana.lt"
 # Applications in these statuses link to every action of the applicant and of the coordinator.

@@ -16,7 +16,7 @@ from tests.journeys.trial import APPLICANT, apply, fill, latest_email, running_t
 from tests.support import food_cluster
 from tests.support.fees.factories import IBAN
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey]
+pytestmark = pytest.mark.journey
 DIRECTOR = "vadovas@example.org"
 LOGO = (
     b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 30"><rect width="90" height="30" fill="#a01010"/></svg>'

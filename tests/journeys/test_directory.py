@@ -11,7 +11,7 @@ from tests.support import factories
 from tests.support.news.posts import make_post
 from tests.support.photographs import logo
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from news.models import Post
 from tests.journeys.audit import faults, note_complaints
 from tests.journeys.pictures import PHOTOGRAPH
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 FROM_WORD = (Path(__file__).parent.parent / "cases" / "pasted-from-word.html").read_text()
 # Word puts a picture of the copied text on the clipboard too.
 PASTE = """(editor, html) => {

@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from cluster_portal.base.required import require_not_none
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 class Host(BaseHTTPRequestHandler):

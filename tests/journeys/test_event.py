@@ -16,7 +16,7 @@ from tests.journeys.hand import Hand
 from tests.support import factories
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, coordinator, live_server, settings):

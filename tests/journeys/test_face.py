@@ -9,7 +9,7 @@ from cluster_portal.identity.models import Identity
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 SHIFT = """() => new Promise((done) => {
   let sum = 0;

@@ -16,7 +16,7 @@ from tests.support.fees.factories import IBAN, fee_settings
 from tests.support.fees.ordinary_month import create_month
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(person, coordinator, inbox):

@@ -10,7 +10,7 @@ from tests.journeys.audit import faults
 from tests.support.identity.set_up import TYPED
 from tests.support.members.accounts import create_coordinator
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_the_first_coordinator_comes_from_the_link_to_the_checklist_without_an_email(bare, person, settings):

@@ -8,7 +8,7 @@ from applications.models import Application
 from tests.support import factories
 from tests.support.applications.desk import url
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 LETTER = {"name": "Prašymas.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.4 %%EOF"}
 
 

@@ -12,7 +12,7 @@ from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.uploads import PDF
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_meeting_takes_seven_presses_and_one_email_for_each_voter(person, coordinator, founders):

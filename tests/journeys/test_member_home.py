@@ -14,7 +14,7 @@ from tests.journeys.hand import Hand
 from tests.support import factories
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PHONE = 390
 SEARCH = "Ieškome rėmų dažytojo"
 

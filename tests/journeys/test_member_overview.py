@@ -8,7 +8,7 @@ from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_members_phone_number_is_two_presses_from_the_start_page(person, coordinator):

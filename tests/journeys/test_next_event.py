@@ -13,7 +13,7 @@ from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_next_months_training_is_copied_and_published_in_five_presses(person, coordinator):

@@ -8,7 +8,7 @@ from tests.journeys.pictures import SVG
 from tests.support import factories
 from tests.support.uploads import jpeg
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from news.models import Registration
 from tests.support import factories
 from tests.support.fees import factories as fees
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 # MDN's compatibility data lists these as missing in iOS 15.0. In any Safari, a pressed link or button takes no focus,
 # which goes to an ancestor that can have it.
 AS_SAFARI = """

@@ -10,7 +10,7 @@ from tests.support import factories
 from tests.support.applications.own_questions import WORDS
 from tests.support.uploads import PDF
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_the_coordinator_asks_and_an_applicant_answers_on_a_phone(person, applicant, coordinator):

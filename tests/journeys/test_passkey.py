@@ -7,7 +7,7 @@ from tests.journeys.accounts import plug_in_a_device
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_passkey_is_created_and_then_logs_in_without_a_word(person):

@@ -17,7 +17,7 @@ from news.text import FULL
 from tests.journeys.audit import note_complaints
 from tests.support.text_meanings import MEANINGS, as_read
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PROPOSAL = ProposalForm.base_fields["body"].widget.profile
 PROFILES = {"post": FULL, "proposal": PROPOSAL, "email": SIMPLE, "wording": WORDING, "introduction": WITH_EMPHASIS}
 INSERT = """(text, { content, type, before, isDropped, bare }) => {

@@ -8,7 +8,7 @@ from tests.journeys.accounts import link_to, plug_in_a_device
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_two_colleagues_finish_one_draft_on_two_devices(person, applicant):

@@ -18,7 +18,7 @@ from tests.journeys.pictures import SVG
 from tests.support import factories
 from tests.support.members.accounts import NEW, code_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 CODE = "301844044"
 
 # This script finds faults that matter with any input method. Enter in a field presses the form's first button.

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support import factories
 from tests.support.chromium import WHOLE_CHROMIUM
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 # This script records on each page whether it was restored from the back/forward cache.
 NOTES = """

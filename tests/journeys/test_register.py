@@ -7,7 +7,7 @@ from members.models import Member
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_register_is_imported_from_the_start_page(person):

@@ -7,7 +7,7 @@ from cluster_portal.identity.models import Identity
 from tests.journeys.audit import faults
 from tests.support.identity.set_up import TYPED
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_the_superuser_opens_the_portal_after_a_mistake(bare, tiny_default_vocabulary, superuser, person):

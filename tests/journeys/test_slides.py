@@ -13,7 +13,7 @@ from tests.support import factories
 from tests.support.processes import eventually
 from tests.support.uploads import open_xml
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NAME = "Skaidrės „Žalioji gamyba“.pptx"
 SLIDES = open_xml(OFFICE_KINDS["pptx"])
 

@@ -16,7 +16,7 @@ from tests.support.applications import meetings
 from tests.support.applications.terms import set_terms
 from tests.support.uploads import PDF
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def tell(hand, name="Alfa"):

@@ -10,7 +10,7 @@ from tests.journeys.audit import faults
 from tests.journeys.newcomer import Newcomer
 from tests.screenshots.demo import running_portal
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey]
+pytestmark = pytest.mark.journey
 TOUR = " ".join((ROOT / "README.md").read_text().partition("## A tour in five minutes")[2].partition("## ")[0].split())
 FIRM = "Nemunas Boats"
 

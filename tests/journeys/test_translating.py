@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_texts_are_copied_pasted_corrected_and_saved(person, coordinator):

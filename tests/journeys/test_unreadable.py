@@ -8,7 +8,7 @@ from news.models import Post
 from tests.journeys.audit import faults
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_half_typed_date_stops_the_form_until_it_is_corrected(person, coordinator):

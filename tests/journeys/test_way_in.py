@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support import factories
 from tests.support.members.accounts import code_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NEW = "nauja@example.org"
 # This script counts the words of the main content, excluding the options of closed lists.
 WORDS = """() => {

@@ -9,7 +9,7 @@ from tests.journeys.audit import faults
 from tests.support import factories
 from tests.support.members.accounts import code_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_stranger_writes_to_a_member_that_offers_what_another_looks_for(person):

@@ -15,7 +15,7 @@ from tests.support import factories, pdf
 from tests.support.applications import questions
 from tests.support.processes import eventually
 
-pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 TITLE = "Kitų metų biudžetas"
 REPORT = "Metinė ataskaita"
 FEES = "Nario mokesčiai"

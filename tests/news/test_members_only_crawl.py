@@ -29,7 +29,7 @@ from tests.support.news.answers import link, logged_in
 from tests.support.news.crawler import KEYS, crawl, read
 from tests.support.news.proposals.factories import picture, proposal
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("unlogged_refusals")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("unlogged_refusals")]
 
 # All secret words begin alike. The first query finds them by their beginning, and the second invites a spelling
 # correction. A page that only repeats a query therefore shows no secret.

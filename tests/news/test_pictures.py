@@ -34,7 +34,6 @@ def send(desk, button="_continue", **fields):
     return desk.post(ADD, {"title_lt": "Parodoje", "body_lt": "Tekstas", button: "1", **described, **fields})
 
 
-@pytest.mark.slow
 def test_a_chosen_picture_goes_out_with_its_post_at_the_head_of_each_text(desk):
     answer = send(desk, "_publish", body_en="We were there.", picture_alt_en="Members at a stand")
     post = Post.objects.get()
@@ -94,7 +93,6 @@ def test_a_preview_says_that_the_chosen_picture_waits_and_keeps_nothing(desk):
     assert [Post.objects.count(), Picture.objects.count()] == [0, 0]
 
 
-@pytest.mark.slow
 def test_a_picture_need_not_be_chosen_again_when_its_form_is_refused(desk):
     page = markup(send(desk, title_lt=""))
     (kept,) = re.findall('name="picture-kept" value="([^"]+)"', page)
@@ -102,7 +100,6 @@ def test_a_picture_need_not_be_chosen_again_when_its_form_is_refused(desk):
     assert Picture.objects.get().name in Post.objects.get().body_lt
 
 
-@pytest.mark.slow
 def test_a_photograph_of_49_megapixels_is_made_small(desk):
     send(desk, picture=upload((7000, 7000)))
     assert Picture.objects.get().name.endswith("-1440x1440.webp")
@@ -133,7 +130,6 @@ def test_a_picture_without_words_or_from_elsewhere_is_refused(desk, text, words)
     assert words in errors["body_lt"][0]
 
 
-@pytest.mark.slow
 def test_a_picture_in_a_bucket_is_shown_by_the_portal_and_its_post_can_be_saved_again(desk, settings, tmp_path):
     with s3_bucket() as bucket:
         settings.STORAGES = {**settings.STORAGES, "default": storage_settings(bucket, tmp_path / "media")}
@@ -219,7 +215,6 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
     assert not Picture.objects.exists()
 
 
-@pytest.mark.slow
 def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
     redrawn = photos.reencode_in_sandbox
 

@@ -35,7 +35,6 @@ def test_every_earlier_slug_leads_straight_to_the_present_one(client, news):
         assert "no-cache" in answer["Cache-Control"]
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("keeping")
 @pytest.mark.django_db(transaction=True)
 def test_cached_pages_follow_a_slug_there_and_back_and_the_calendar_keeps_its_entry(desk):

@@ -15,7 +15,7 @@ from tests.support import factories
 from tests.support.news.posts import invitation
 from tests.support.text_meanings import MEANINGS, Meaning, as_read
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 # These are typed as Markdown, without the editor.
 TYPED = [
     Meaning(

@@ -59,7 +59,6 @@ def test_the_overview_names_each_person_once_with_their_phones(desk, contact, ex
     assert 'href="tel:+37061234567"' in markup(page)
 
 
-@pytest.mark.slow
 def test_staff_for_applications_alone_get_no_link_that_is_closed_to_them(client, applicant, coordinator, founders):
     application = factories.in_status(Status.ADMITTED, applicant, coordinator, founders)
     factories.member(application.name)
@@ -141,7 +140,6 @@ def test_the_index_counts_the_votes_under_way_as_the_tally_does(desk, applicant,
     assert shown(desk.get("/admin/").context["dates"]) == [("Balsavimas baigiasi", "Alfa · balsavo 1 iš 4")]
 
 
-@pytest.mark.slow
 def test_the_index_tells_a_vote_without_a_quorum_from_one_that_all_founders_left(desk, coordinator, founders):
     lapsed = [factories.voting(factories.person(), coordinator, name=name) for name in ("Alfa", "Beta")]
     for founder in founders:
@@ -206,7 +204,6 @@ def test_staff_without_further_rights_reach_every_list(desk, founders):
         assert desk.get(reverse(f"admin:{name}")).status_code == 200, name
 
 
-@pytest.mark.slow
 def test_staff_edit_members_posts_and_people(desk, founders):
     post = Post.objects.create(slug="a", title_lt="A", body_lt="a")
     for kind, thing in (("members_member", founders[0]), ("news_post", post), ("members_user", founders[0].voter)):
@@ -228,7 +225,6 @@ def test_the_tally_is_asked_for_live_while_a_vote_is_open(desk, applicant, coord
     assert desk.get(reverse("admin:applications_application_tally", args=[0])).status_code == 404
 
 
-@pytest.mark.slow
 def test_the_timeline_tells_who_did_what_from_where(desk, applicant, coordinator, founders):
     # The test runs in one transaction, so the rows' timestamps are equal. The order comes from when each step held the
     # lock.
@@ -381,7 +377,6 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     assert row in markup(desk.get(address)).partition('<details class="fold">')[2]
 
 
-@pytest.mark.slow
 def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator, founders):
     """Its former representatives and its founder's vote are not restored, because nobody decided on those."""
     former = factories.founder("Baltijos zona")

@@ -104,7 +104,6 @@ def test_near_codes_are_one_slip_away():
     assert not {"301844044", "301844055"} & codes
 
 
-@pytest.mark.slow
 def test_the_contact_person_is_in_the_register_and_on_no_public_page(client, coordinator, founders):
     """The coordinator can see whom to call. Erasing the person's data erases the contact details too."""
     from applications.workflow import admission

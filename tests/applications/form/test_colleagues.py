@@ -143,7 +143,6 @@ def test_another_invitation_changes_the_role(draft):
     assert Colleague.objects.of(person).get().role == "editor"
 
 
-@pytest.mark.slow
 def test_the_history_says_who_changed_which_fields(draft, applicant):
     editor = invited(draft, "editor", "petras@example.org")
     for person, changed in ((applicant, {"address": "Kita g. 2"}), (editor, {"address": "Nauja g. 1"})):
@@ -161,7 +160,6 @@ def test_the_history_says_who_changed_which_fields(draft, applicant):
     assert "petras@example.org" in browser_of(applicant).get(f"/prasymai/{draft.pk}/kolegos/").content.decode()
 
 
-@pytest.mark.slow
 def test_who_filled_it_in_edits_the_members_page(draft, applicant, coordinator, founders):
     editor = invited(draft, "editor")
     viewer = invited(draft, "viewer")

@@ -22,7 +22,7 @@ from tests.support.broker import waits_for_broker
 from tests.support.markup import markup
 from tests.support.processes import broker_at, free_port
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 PATHS = {"lt": ("/prasymai", "/paskyra/login/"), "en": ("/en/applications", "/en/account/login/")}
 TEXT = "Norime dirbti drauge. " * 200 + "Labai."
 

@@ -60,7 +60,6 @@ def test_a_removed_person_loses_the_link_and_the_email_of_that_member_only(coord
     assert link_in(emails(question, "please_vote").get()) == for_beta
 
 
-@pytest.mark.slow
 def test_two_members_are_merged_once_the_vote_is_over_and_both_votes_stay(coordinator):
     kept, other = member_with_owner("Alfa"), member_with_owner("Alfa")
     question = opened(coordinator)
@@ -90,7 +89,6 @@ def test_a_mistaken_record_that_did_not_vote_is_removed_afterwards_and_stays_in_
     assert question.ballot.tally().entitled == 2
 
 
-@pytest.mark.slow
 def test_a_person_downloads_their_vote_and_it_stands_after_their_erasure(coordinator, client):
     person = factories.person(ADDRESS, last_name=NAME)
     member = member_with_owner("Alfa", person, contact_email=person.email)
@@ -130,7 +128,6 @@ def test_the_founder_status_stays_until_the_vote_is_over(coordinator, desk, step
     assert Member.objects.founders().contains(member) != is_founder
 
 
-@pytest.mark.slow
 def test_members_that_return_from_a_suspension_are_asked_again(coordinator):
     members = [member_with_owner(), factories.member(contact_email="info@alfa.example")]
     question = opened(coordinator)

@@ -13,7 +13,7 @@ from tests.support.applications.questions import closed, emails, link_in, member
 from tests.support.clock import in_days
 from tests.support.processes import after
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def attempt(action, *args, **kwargs):

@@ -36,7 +36,6 @@ def set_contact_email(address):
     cluster.save()
 
 
-@pytest.mark.slow
 def test_the_desk_asks_to_invite_a_contact_who_is_entered_during_the_vote(coordinator, desk):
     factories.member("Alfa")
     voted = factories.member("Beta")
@@ -84,7 +83,6 @@ def test_replies_go_to_the_cluster_or_the_opener_or_other_staff(coordinator, cli
     assert reply_address_of(question) == "klasteris@example.org"
 
 
-@pytest.mark.slow
 def test_accepting_leads_to_the_question_and_the_next_email_is_the_receipt(coordinator, alfa, client):
     question = opened(coordinator)
     client.force_login(person := factories.person(CONTACT))
@@ -142,7 +140,6 @@ def test_the_invitation_lasts_as_long_as_the_vote(coordinator, alfa, clock):
     assert not describe_why_invalid(MemberInvitation.objects.get())
 
 
-@pytest.mark.slow
 def test_a_contact_hears_that_the_paper_vote_stands_and_how_to_get_the_minutes(coordinator, alfa):
     question = opened(coordinator)
     record_paper_vote(question, alfa, coordinator)
@@ -154,7 +151,6 @@ def test_a_contact_hears_that_the_paper_vote_stands_and_how_to_get_the_minutes(c
     assert "protokolo kopiją" in emails(closed(question), "ballot_result").get().content.text
 
 
-@pytest.mark.slow
 def test_a_repeated_vote_says_so_and_the_old_link_leads_to_it(coordinator, client):
     member = member_with_owner()
     question = opened(coordinator)
@@ -182,7 +178,6 @@ def test_the_link_says_that_another_organisation_votes_separately(coordinator, c
         assert ("balsuoja atskirai" in client.get(link_in(email).path, follow=True).text) == (email.to == owner.email)
 
 
-@pytest.mark.slow
 def test_a_replaced_contact_hears_of_a_paper_vote_but_not_of_the_question(coordinator, alfa):
     question = opened(coordinator)
     PeopleChange(alfa, coordinator, contact=EnteredPerson("kitas@example.org"), contact_has_left=True).save()

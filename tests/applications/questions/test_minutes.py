@@ -42,7 +42,6 @@ def record(question, coordinator, choices):
     voting.record_votes(question, coordinator, choices, timezone.localdate(), "Raštas Nr. 1")
 
 
-@pytest.mark.slow
 def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinator, founders):
     question = opened(coordinator, text="1. Pritarti.\n\n2. #panic()", files=[pdf()], is_example=True)
     for founder, choice in zip(founders, ["for", "for", "against", "abstain"], strict=False):
@@ -63,7 +62,6 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     assert re.findall("steigėj|prašym|nusišal|priėmim", lithuanian) == []
 
 
-@pytest.mark.slow
 def test_the_minutes_align_the_columns_of_a_pasted_table(coordinator):
     member_with_owner()
     question = closed(opened(coordinator, text="Biudžetas:\nRenginiai ir mokymai\t4100\tnauja\nNuoma\t7300\nViskas."))
@@ -74,7 +72,6 @@ def test_the_minutes_align_the_columns_of_a_pasted_table(coordinator):
     assert "Viskas." in page
 
 
-@pytest.mark.slow
 def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(applicant, coordinator, founders):
     admission = factories.approved(applicant, coordinator, founders).minutes.get()
     first = opened(coordinator, files=[pdf()])
@@ -126,7 +123,6 @@ def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordin
     ]
 
 
-@pytest.mark.slow
 def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordinator, founders):
     alfa, beta, gama = map(member_with_owner, ["Alfa", "Beta", "Gama"])
     question = opened(coordinator)
@@ -160,7 +156,6 @@ def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordin
     assert re.fullmatch(r"The member objected on .+: Ne mūsų raštas\.", lines[-1])
 
 
-@pytest.mark.slow
 def test_more_votes_need_no_more_queries(coordinator, founders):
     counts = []
     for voters in (founders[:1], founders):

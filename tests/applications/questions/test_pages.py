@@ -65,7 +65,6 @@ def votes():
     return dict(Vote.objects.values_list("founder__name", "choice"))
 
 
-@pytest.mark.slow
 def test_the_list_and_the_start_page_tell_a_persons_namesakes_apart(client, coordinator, alfa):
     twin = questions.member_with_owner("Alfa", alfa.owner, company_code="123456789")
     question = questions.opened(coordinator)
@@ -78,7 +77,6 @@ def test_the_list_and_the_start_page_tell_a_persons_namesakes_apart(client, coor
     assert "Alfa (123456789)" in client.get(LIST).text
 
 
-@pytest.mark.slow
 def test_the_link_shows_the_whole_question_and_casts_changes_and_withdraws_a_vote(client, question, alfa):
     path = open_link(client, question, alfa)
     page = markup(client.get(path))
@@ -111,7 +109,6 @@ def test_a_used_link_confirms_a_second_press_and_nothing_else(client, question, 
     assert client.post(path, VOTE).status_code == 410
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_second_press_that_waited_for_the_first_is_confirmed(question, alfa):
     link = VoteLink.make(question.ballot, alfa, alfa.owner)
@@ -153,7 +150,6 @@ def test_a_late_vote_is_refused_with_the_reason_and_the_typed_text(client, quest
     assert votes() == {}
 
 
-@pytest.mark.slow
 def test_two_links_of_one_person_work_side_by_side(client, coordinator, alfa):
     gama = questions.member_with_owner("Gama", alfa.owner)
     question = questions.opened(coordinator)
@@ -163,7 +159,6 @@ def test_two_links_of_one_person_work_side_by_side(client, coordinator, alfa):
     assert votes() == {"Alfa": "for", "Gama": "against"}
 
 
-@pytest.mark.slow
 def test_a_person_is_asked_for_the_vote_of_each_of_their_members(coordinator, alfa):
     gama = questions.member_with_owner("Gama", alfa.owner)
     question = questions.opened(coordinator)
@@ -255,7 +250,6 @@ def test_staff_pass_the_checks_of_the_desk_first(question, coordinator, monkeypa
     assert {browser_of(coordinator).get(path).status_code for path in paths} == {418}
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("identity_read_once")
 def test_the_queries_do_not_grow_with_members_votes_and_past_questions(coordinator, alfa):
     client = browser_of(alfa.owner)

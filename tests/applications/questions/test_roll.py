@@ -80,7 +80,6 @@ def test_the_contact_whom_the_opening_invites_votes_at_once(coordinator, alfa):
     assert emails(question, "please_vote").count() == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("give_role", [add, invite, grant, merge])
 def test_whom_staff_appoint_waits_a_day_from_when_the_contact_is_told(coordinator, alfa, clock, give_role):
     question = opened(coordinator)

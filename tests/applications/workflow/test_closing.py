@@ -258,7 +258,6 @@ def test_a_question_is_to_be_answered_on_a_day_to_come(days, desk, applicant, co
         joining.request_information(application, coordinator, "Kiek?", day)
 
 
-@pytest.mark.slow
 def test_the_applicant_is_reminded_a_week_and_a_day_before_and_then_waits_at_the_desk(
     clock, desk, applicant, coordinator, asked
 ):

@@ -18,7 +18,7 @@ from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.processes import after
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def test_of_two_for_an_organisation_put_to_the_vote_at_once_one_is(applicant, coordinator, founders):

@@ -162,7 +162,6 @@ def test_the_scheduled_task_closes_what_is_due_and_nothing_else(clock, opened, c
     assert (status_of(due), status_of(later)) == (Status.LAPSED, Status.VOTING)
 
 
-@pytest.mark.slow
 def test_one_broken_ballot_does_not_hold_up_the_others(clock, opened, coordinator, caplog):
     broken = opened(2027, 5, 1, 10, 0)
     others = [factories.voting(factories.person(), coordinator) for _more in range(2)]

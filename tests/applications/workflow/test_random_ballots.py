@@ -28,7 +28,6 @@ from members.people.voters import create_voter
 from tests.support import factories
 from tests.support.applications import reference_count
 
-pytestmark = pytest.mark.slow
 HISTORIES = 20
 LANES = 3  # This many histories run at the same time.
 ACTORS = 5  # Each history has a thread for two groups of voters, the coordinator, the applicant and the clock.

@@ -8,7 +8,7 @@ from tests.support import factories
 from tests.support.members.import_export import download
 from tests.support.urls import CACHED_PAGES
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture

@@ -74,7 +74,6 @@ def test_templates_use_the_iso_format_only_in_attributes():
     assert [path for path in templates if "Y-m-d" in ATTRIBUTE.sub("", path.read_text("utf-8"))] == []
 
 
-@pytest.mark.slow
 @pytest.mark.django_db
 def test_the_english_portal_has_one_style(client, demo):
     _log_in(client, "aedilis@example.org")
@@ -86,7 +85,6 @@ def test_the_english_portal_has_one_style(client, demo):
         assert _dates_in_other_styles(client, urls) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.django_db
 def test_the_english_desk_has_one_style(client, demo):
     coordinator = _log_in(client, "coordinator@example.org")
@@ -99,7 +97,6 @@ def test_the_english_desk_has_one_style(client, demo):
         assert _dates_in_other_styles(client, urls) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.django_db
 def test_english_emails_and_their_examples_have_one_style(demo):
     texts = [mail.text for mail in OutgoingMail.objects.filter(language="en")]

@@ -48,7 +48,6 @@ def adopt_the_rule(desk, coordinator) -> None:
     assert (DecisionRule.objects.count(), "keep/" in after.content.decode()) == (1, False)
 
 
-@pytest.mark.slow
 def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(desk, coordinator):
     coordinator.set_unusable_password()
     coordinator.save()

@@ -23,7 +23,6 @@ from tests.support.page_parser import Page
 from tests.support.savepoints import taken_back
 from tests.support.urls import name_of
 
-pytestmark = pytest.mark.slow
 # Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.
 STAGES = {"admin:applications_application_overview": 8, "admin:question": 2}
 

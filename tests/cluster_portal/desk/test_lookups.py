@@ -88,7 +88,6 @@ def test_a_list_is_ordered_by_the_columns_that_it_shows(coordinator):
         assert not any("password" in str(column) for column in columns), model
 
 
-@pytest.mark.slow
 def test_the_boxes_that_search_as_one_types_give_names_of_what_the_lists_show(client, coordinator, applicant):
     """This applies whichever field of whichever model the autocomplete request names."""
     draft = factories.application(applicant, name="Juodraštis")

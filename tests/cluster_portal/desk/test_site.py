@@ -94,7 +94,6 @@ def test_the_log_of_a_record_without_a_history_reads_as_sentences(client, coordi
     assert "Changed subject (Lithuanian) and text (Lithuanian)" in client.get(log).content.decode()
 
 
-@pytest.mark.slow
 def test_no_list_offers_to_delete_many_at_once(client):
     client.force_login(factories.person(is_staff=True, is_superuser=True))
     factories.founder()
@@ -139,7 +138,6 @@ def actions() -> list[tuple[str, str]]:
     return [(page.opts.label_lower, str(name)) for page in admin.site._registry.values() for name in page.actions or []]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("model", "action"), actions())
 def test_an_action_on_what_is_no_record_changes_nothing_and_warns(model, action, client, coordinator):
     client.force_login(coordinator)

@@ -54,7 +54,6 @@ def test_a_decision_says_how_long_it_has_waited(desk, clock, days, age):
     assert (title, line.rpartition(" · ")[2]) == ("Peržiūrėti prašymą: 100% <b>", age)
 
 
-@pytest.mark.slow
 def test_decisions_come_first_and_lead_to_their_step_and_only_housekeeping_is_folded(desk, coordinator, founders):
     approved = factories.approved(factories.person(), coordinator, founders, name="Alfa")
     Backup.objects.create(made_at=timezone.now() - timedelta(days=3), path="a.tar", size=1, is_apart=True)
@@ -248,7 +247,6 @@ def test_what_was_seen_comes_back_when_it_changes_again(desk):
     assert waits(desk)["members-edited"] == ["Alfa"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("url", ["/admin/", HOUSEKEEPING])
 def test_the_start_page_asks_the_same_however_much_waits(url, desk, django_assert_max_num_queries):
     def add(count: int) -> None:
@@ -287,7 +285,6 @@ def test_one_box_finds_members_people_applications_posts_and_emails(desk, applic
         assert desk.get(reverse("admin:search"), {"q": words}).context["groups"] == [], words
 
 
-@pytest.mark.slow
 def test_the_menu_is_short_and_says_where_one_is(desk):
     menu = desk.get("/admin/").context["navigation"]
     assert [section.name for section in menu] == [*SECTIONS]
@@ -306,7 +303,6 @@ def test_the_settings_are_one_page_that_says_what_each_is_for(desk):
     assert all(one.purpose and f'href="{one.url}"' in page.content.decode() for one in settings.pages)
 
 
-@pytest.mark.slow
 def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coordinator):
     member = factories.member("Alfa")
     today = timezone.localdate()

@@ -15,7 +15,6 @@ from tests.support.news.pages.factories import page as own_page
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.slow
 def test_a_picture_needs_a_description_and_is_kept_until_it_has_one(desk, django_capture_on_commit_callbacks):
     refused = save(desk, "texts", picture=upload(png(1600, 1200)))
     assert list(faults(refused)) == ["picture_alt_lt"]

@@ -104,7 +104,6 @@ def test_the_guide_names_every_field_that_a_file_may_have():
     assert named == fields
 
 
-@pytest.mark.slow
 def test_the_example_of_the_guide_gives_a_demo(tmp_path):
     factories.bare_portal()
     (example,) = re.findall(r"```toml\n(.*?)```", Path(settings.BASE_DIR, "docs", "identity.md").read_text(), re.S)

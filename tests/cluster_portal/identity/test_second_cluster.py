@@ -25,7 +25,7 @@ from members.models import Member, User
 from tests.support import factories
 from tests.support.paths import ROOT, SECOND_CLUSTER
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 FORBIDDEN = re.compile(
     "Gamybos inovacij|Production Innovation|Pažangios inovacijos|Prezicika|BaltLed|Proftools|Aedilis|Inovatyvios"
     " gamybos|Innovative Manufacturing|Marijampolės"

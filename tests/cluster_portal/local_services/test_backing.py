@@ -21,7 +21,6 @@ from cluster_portal.local_services.processes import Child
 from tests.support.processes import eventually
 from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, processes, supervisor
 
-pytestmark = pytest.mark.slow
 HOLD = (
     "import signal; from cluster_portal.local_services.backing import BackingServices\n"
     "from cluster_portal.local_services.folder import default_data_dir\n"

@@ -49,7 +49,6 @@ def test_a_port_that_is_no_port_is_refused(data_dir: Path, port: str) -> None:
     assert said == f"PORT must be a number from 1 to 65535, not “{port}”.\n"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("addresses", "sentence"),
     [

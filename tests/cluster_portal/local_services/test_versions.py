@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import psycopg2
-import pytest
 from django.db import connection
 
 from cluster_portal.local_services.backing import BackingServices
@@ -28,7 +27,6 @@ def test_a_migration_of_a_package_is_the_packages_affair(db) -> None:
     refuse_unknown_migrations()
 
 
-@pytest.mark.slow
 def test_a_run_on_data_of_another_version_is_refused_and_changes_nothing(data_dir: Path) -> None:
     """This applies both to a database given by URL and to the one in the data folder."""
     misfit = "its migration members.0007_of_old is unknown here"

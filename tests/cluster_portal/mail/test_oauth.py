@@ -16,7 +16,7 @@ from tests.support.mail.sink import desk_alarm, queued, state
 from tests.support.processes import free_port
 from tests.support.tls import certified
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 
 
 def point_at(microsoft, settings, host="127.0.0.1"):

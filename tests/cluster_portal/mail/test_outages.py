@@ -14,7 +14,7 @@ from cluster_portal.operations.checks.finding import State
 from tests.support.mail.sink import desk_alarm, queued, state
 from tests.support.mail.waiting import count_by_status
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 FULL_MAILBOX = (
     "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException.MapiExceptionShutoffQuotaExceeded"
 )

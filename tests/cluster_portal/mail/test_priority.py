@@ -66,7 +66,6 @@ def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, sett
     assert Pace.objects.get().next_at == next_at + send_rate.interval_between_emails()  # The code used up a send slot.
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rate", [0, 1])
 def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_and_the_rate_is_kept(
     sink, settings, rate

@@ -41,7 +41,6 @@ from tests.support.broker import REFUSALS, Broker, waits_for_broker
 from tests.support.mail.waiting import count_by_status
 from tests.support.processes import MailServer, broker_at, database_url, eventually, free_port
 
-pytestmark = pytest.mark.slow
 MAILS = 300
 SCHEDULES = 4  # Each schedule has three faults, so that together they cover every fault.
 EMAIL_TIMEOUT = 1

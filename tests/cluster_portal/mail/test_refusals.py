@@ -6,7 +6,7 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import BadAddress, Content, Stoppage
 from tests.support.mail.sink import queued, state
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 STAGES = ["at_sender", "at_recipient", "at_data"]
 
 BAD_ADDRESS = [

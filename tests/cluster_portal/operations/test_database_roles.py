@@ -21,7 +21,7 @@ from tests.support import factories
 from tests.support.applications.guarded_tables import CHANGES, COLUMNS, RECORDS, STATEMENTS, create_records, everything
 from tests.support.processes import as_the_portal, database_url
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture

@@ -35,7 +35,6 @@ from tests.support.processes import (
     smtp_server,
 )
 
-pytestmark = pytest.mark.slow
 PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
 ANNOUNCED = 400  # This many emails are queued when a host dies.
 MAILS_AT_ONCE = 2  # A worker can have this many emails in flight, whose delivery is then uncertain.

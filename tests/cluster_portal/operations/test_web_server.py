@@ -13,7 +13,6 @@ from django.db import connection, transaction
 from cluster_portal.local_services.folder import ROOT
 from tests.support.processes import eventually, web_server
 
-pytestmark = pytest.mark.slow
 THREADS = 2 * 4
 
 

@@ -65,7 +65,6 @@ def alfa():
     return alfa
 
 
-@pytest.mark.slow
 def test_nobody_gets_a_part_that_was_cached_for_another_role_or_language(alfa, coordinator, settings):
     factories.call(members_only=True)
     visitors = {
@@ -110,7 +109,6 @@ def test_made_up_urls_add_no_parts_to_the_cache(alfa):
     assert sizes[0] == sizes[1]
 
 
-@pytest.mark.slow
 def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
     """The statements that a second visit saves are those of the parts. Add any page with a new part to this test."""
     factories.event(places=5)

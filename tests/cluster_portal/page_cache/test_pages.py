@@ -68,7 +68,6 @@ def kept() -> int:
     return sum(key[1] in ("GET", "HEAD") for key in generation.latest.entries)
 
 
-@pytest.mark.slow
 def test_a_kept_page_is_the_page_as_it_would_be_made_now(alfa, settings):
     kept = [[text(path) for path in CACHED_PAGES] for _round in range(3)]
     settings.PAGE_CACHE = False
@@ -143,7 +142,6 @@ CHANGES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("change", "paths", "words"), CHANGES.values(), ids=CHANGES)
 def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words, alfa):
     for _round in range(2):
@@ -154,7 +152,6 @@ def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words
         assert [path for path in paths if words not in text(path)] == []
 
 
-@pytest.mark.slow
 def test_an_admission_is_seen_in_both_languages_in_lists_feeds_api_and_counters(alfa, founders, coordinator, applicant):
     approved = factories.approved(applicant, coordinator, founders, name="Naujoka")
     listing = [
@@ -363,7 +360,6 @@ def test_the_languages_do_not_mix(alfa):
         assert 'lang="lt"' in text("/nariai/", accept_language="en")
 
 
-@pytest.mark.slow
 def test_a_page_is_the_same_and_kept_once_whatever_host_and_port_were_asked(alfa, settings):
     settings.ALLOWED_HOSTS = ["vienas.lt", "kitas.lt"]
     settings.SITE_URL = "https://klasteris.example"

@@ -29,7 +29,6 @@ def something(db):
     Post.objects.create(slug="alfa", title_lt="Alfa", body_lt="Tekstas", status="published")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", PATHS)
 def test_any_parameters_are_answered(client, something, path, django_assert_max_num_queries):
     @given(pairs=st.lists(st.tuples(st.sampled_from(NAMES), ANYTHING), min_size=1, max_size=6))

@@ -87,7 +87,6 @@ def test_members_without_offers_are_shown_by_name(client, founders):
     assert sections(client)["Nariai"] == [founder.name for founder in founders]
 
 
-@pytest.mark.slow
 def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_row(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     for offer in OFFERS[:3] * 2:
@@ -165,7 +164,6 @@ def test_an_events_venue_is_shortened_to_its_town(venue, town):
     assert Post(venue=venue).town == town
 
 
-@pytest.mark.slow
 def test_the_page_has_under_300_words_and_at_most_ten_queries_with_6_and_with_300_members(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     assert_within_limits(client)

@@ -50,7 +50,6 @@ def test_the_closest_members_are_shown_if_nothing_matches(client):
     assert "Nothing was found" not in html
 
 
-@pytest.mark.slow
 def test_partial_matches_follow_the_full_ones(client, vocabulary):
     factories.member("Alfa", offers=["miltelinis dažymas"])
     factories.member("Beta", offers=["miltelinis dažymas"], summary_en="We coat frames.")

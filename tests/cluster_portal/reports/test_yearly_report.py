@@ -155,7 +155,6 @@ def test_a_zero_is_shown_only_where_the_portal_could_have_counted(year):
     assert parts(year, "Members", BarChart) == []
 
 
-@pytest.mark.slow
 def test_the_charts_say_their_numbers_and_invent_none(year):
     [member] = members(1, since=year - 2)
     members(3, since=year)
@@ -190,7 +189,6 @@ def test_a_later_report_has_a_caveat_only_at_the_chart_that_reaches_back_before_
     assert yearly_report(year, AnonymousUser()).caveat == ""
 
 
-@pytest.mark.slow
 def test_the_first_report_says_once_since_when_the_records_are_full(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     caveat = f"The portal has kept full records since 1 June {year}. Figures for earlier times may be incomplete."
@@ -217,7 +215,6 @@ def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_
     assert yearly_report(year, AnonymousUser()).caveat == ""
 
 
-@pytest.mark.slow
 def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_top(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     members(1, since=year - 3)
@@ -303,7 +300,6 @@ def test_a_member_took_part_if_it_came_answered_or_joined_a_project(year):
     assert sentences(year, "Members")[0].startswith("3 of 6 members (50%) took part")
 
 
-@pytest.mark.slow
 def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinator):
     fees.fee_settings()
     fees.payment(fees.fee(amount="600"), "700")
@@ -326,7 +322,6 @@ def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinato
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("sees_fees", [True, False])
 def test_only_the_staff_of_fees_get_them_in_any_form(sees_fees, client, year, full_year):
     areas = [area for area in DeskArea.values if sees_fees or area != DeskArea.FEES]
@@ -340,7 +335,6 @@ def test_only_the_staff_of_fees_get_them_in_any_form(sees_fees, client, year, fu
     assert found == [sees_fees] * 3
 
 
-@pytest.mark.slow
 def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     title = "Members’ figures in total"
     everybody = members(5, since=year - 3)
@@ -362,7 +356,6 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     assert warning.startswith("The members that answered differ")
 
 
-@pytest.mark.slow
 def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_reports(year):
     title = "Members’ figures in total"
     everybody = members(5, since=year - 3)
@@ -377,7 +370,6 @@ def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_r
     assert sentences(year, title) == ["Employees, as stated on the members’ public pages: 2,000."]
 
 
-@pytest.mark.slow
 def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders)
     members(30, since=year - 1)
@@ -391,7 +383,6 @@ def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applican
     assert [name for name in names if name in printed] == ["Suvirinimo mokymai", "Liko sumokėti"]
 
 
-@pytest.mark.slow
 def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):

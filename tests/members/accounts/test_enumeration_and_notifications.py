@@ -140,7 +140,6 @@ def notice(to):
 ASKED_FOR = ("account/email/email_confirmation", "account/email/password_reset_key")
 
 
-@pytest.mark.slow
 def test_the_packages_speak_the_portals_english(client):
     english = polib.pofile("cluster_portal/locale/en/LC_MESSAGES/django.po")
     lithuanian = {entry.msgid for entry in polib.pofile("cluster_portal/locale/lt/LC_MESSAGES/django.po")}

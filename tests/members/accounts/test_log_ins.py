@@ -31,7 +31,6 @@ def ask_for_code(address: str, ip: str, client: Client | None = None) -> bool:
     return OutgoingMail.objects.exists()
 
 
-@pytest.mark.slow
 def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant, monkeypatch):
     monkeypatch.setattr("members.accounts.attempts.ATTEMPTS_PER_ACCOUNT", 6)
     for number in range(1, 6):  # Five strangers guess once each, from different IP addresses.
@@ -52,7 +51,6 @@ def test_one_client_has_five_tries_at_an_account(applicant):
     assert log_in(factories.person("kita@example.org").email)
 
 
-@pytest.mark.slow
 def test_codes_that_strangers_ask_for_keep_none_from_the_owner(applicant):
     for number in range(1, 31):
         ask_for_code(applicant.email, f"203.0.113.{number}")

@@ -198,7 +198,6 @@ def test_a_refusal_is_one_line_in_the_log_and_a_fault_whole(applicant, caplog, m
     assert "ZeroDivisionError" in fault
 
 
-@pytest.mark.slow
 def test_limits_hold_without_redis(applicant, settings):
     """Both the portal's limit on log-in attempts and allauth's rate limits must still apply."""
     settings.CACHES = {

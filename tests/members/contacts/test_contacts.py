@@ -268,7 +268,6 @@ def test_a_yes_outlasts_a_change_of_role_but_does_not_cover_another_member(clien
     assert choice_of(ona) is None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after"), [(True, None), (False, False)])
 def test_an_admitted_applicant_is_asked_again_only_after_a_yes(applicant, coordinator, founders, before, after):
     User.objects.filter(pk=applicant.pk).update(in_contacts=before)

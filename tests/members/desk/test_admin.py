@@ -160,7 +160,6 @@ def test_two_votes_on_one_page_are_refused_too(desk, founders, applicant):
     assert applicant.representations.count() == 0
 
 
-@pytest.mark.slow
 def test_a_page_is_not_created_with_all_the_rows_that_somebody_says_they_sent(desk, applicant):
     refused = desk.post(
         page("user_change", applicant.pk), person_data(applicant) | {"representations-TOTAL_FORMS": 9**9}
@@ -264,7 +263,6 @@ def test_a_persons_history_says_in_plain_words_where_a_change_came_from(desk):
 # Erasing a person
 
 
-@pytest.mark.slow
 def test_a_person_is_anonymised_and_the_record_stays(desk, coordinator, founders):
     voter = founders[0].voter
     User.objects.filter(pk=voter.pk).update(first_name="Vardas", last_name="Pavardė")
@@ -367,7 +365,6 @@ NASTY = [
 ]
 
 
-@pytest.mark.slow
 def test_the_export_can_be_imported_again_without_a_change(desk, tmp_path):
     places = list(Municipality.objects.all())
     for number, text in enumerate(NASTY):
@@ -441,7 +438,6 @@ def fill(number: int) -> None:
     Post.objects.create(slug=f"p{number}", title_lt="x", body_lt="x", member=member)
 
 
-@pytest.mark.slow
 def test_a_list_asks_as_many_queries_for_many_rows_as_for_one(desk):
     names = [
         "members_member",

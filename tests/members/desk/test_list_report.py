@@ -30,7 +30,6 @@ def member_with_history(name: str, *steps: str, **facts):
     return member
 
 
-@pytest.mark.slow
 def test_the_list_has_that_days_memberships_and_agrees_with_the_yearly_report(desk):
     member_with_history("Suspended", "suspend 2024-12-31", "return 2025-01-01")
     member_with_history("Suspended earlier", "suspend 2024-02-01", "return 2024-12-31")
@@ -57,7 +56,6 @@ def test_the_list_has_that_days_memberships_and_agrees_with_the_yearly_report(de
     assert reports.figures(2024)[0].values == [len(listing.rows)]
 
 
-@pytest.mark.slow
 def test_the_page_and_both_files_have_the_facts_and_name_no_people(desk):
     facts = {"company_code": "300000001", "contact_name": "Ona Onaitė", "contact_email": "ona@example.org"}
     member_with_history("Alfa", "suspend 2024-02-01", legal_name="=Alfa, UAB", **facts)
@@ -104,7 +102,6 @@ def test_a_day_that_has_not_been_gives_no_list(desk, day):
     assert "report" not in page.context
 
 
-@pytest.mark.slow
 def test_the_pdf_numbers_its_rows_and_its_signature_shares_a_page_with_the_last_one():
     pages_seen = set()
     for number in range(1, 36):

@@ -104,7 +104,6 @@ def test_one_person_of_each_member_gets_it_the_main_representative_first(desk):
     assert set(sent()) == {"alfa@example.org", "redaktore@example.org"}
 
 
-@pytest.mark.slow
 def test_whoever_reads_the_other_language_gets_the_text_that_there_is_unless_it_is_said(desk):
     alfa = factories.member("Alfa")
     beta = factories.member("Beta")
@@ -192,7 +191,6 @@ def test_a_draft_that_was_removed_meanwhile_is_not_sent(desk):
     assert desk.post(page, {"send": ""}).status_code == 404
 
 
-@pytest.mark.slow
 def test_what_another_changes_after_the_preview_is_not_sent_unseen(desk):
     alfa = factories.member("Alfa")
     owner("a@example.org", alfa)
@@ -338,7 +336,6 @@ def test_a_missed_member_stays_chosen_and_is_named_but_its_timeline_lacks_the_em
     assert has_email(beta)
 
 
-@pytest.mark.slow
 def test_the_list_takes_as_many_queries_for_many_emails_as_for_one(desk):
     def queries() -> int:
         send(desk, write(desk, [alfa], new_files=[pdf("a.pdf")]))

@@ -54,7 +54,6 @@ def reports() -> list:
     return [(row.label, row.values) for row in rows]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("was_ended", [False, True])
 def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_ended):
     this = timezone.localdate().year
@@ -69,7 +68,6 @@ def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_
     assert reports() == before
 
 
-@pytest.mark.slow
 def test_it_leaves_every_list(client, desk, coordinator, firm):
     other = factories.member("Svetimas vardas")
     draft = create_draft_mailing(Member.objects.all(), coordinator)
@@ -160,7 +158,6 @@ def test_its_places_at_events_for_members_go_to_the_waiting_list(desk, firm):
     assert dict(event.registrations.values_list("name", "status")) == {"Ona Onaitė": "cancelled", "Rūta Žilė": "coming"}
 
 
-@pytest.mark.slow
 def test_founders_and_members_admitted_by_ballot_are_refused(desk, coordinator, applicant, founders, firm):
     admitted = admit(factories.approved(applicant, coordinator, founders), coordinator).member
 

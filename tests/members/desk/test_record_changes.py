@@ -166,7 +166,6 @@ def test_what_waits_is_taken_back_by_a_button_or_by_the_old_values(client, membe
     assert "į prašymą jau atsakyta" in client.post(desk(member)).content.decode()
 
 
-@pytest.mark.slow
 def test_a_logo_from_svg_waits_is_seen_and_replaces_the_old_one_with_its_file(
     client, member, people, coordinator, tmp_path, django_capture_on_commit_callbacks
 ):

@@ -29,7 +29,6 @@ def only_email_to(address: str) -> str:
     return require_not_none(OutgoingMail.objects.get(to=address).content).text
 
 
-@pytest.mark.slow
 def test_one_press_appoints_the_contacts_and_everybody_gets_one_email(desk):
     alfa = founder("Alfa", "Ona@alfa.example")
     founder("Beta", factories.person("jonas@beta.example", first_name="Jonas").email)

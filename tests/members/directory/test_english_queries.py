@@ -7,7 +7,6 @@ from django.utils import translation
 from members.models import Member
 from tests.support import factories
 
-pytestmark = pytest.mark.slow
 # The names are letters of the Greek alphabet, so that only the offers can match. The offers are names of terms, their
 # synonyms, and phrases in the members' own words.
 OFFERS = {

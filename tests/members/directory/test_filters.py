@@ -40,7 +40,6 @@ def mixed():
 FACETS = {"municipality": "place", "county": "place"}
 
 
-@pytest.mark.slow
 def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
     """A filter offers exactly the values that would find members if they replaced its current selection."""
     for query in (
@@ -137,7 +136,6 @@ def test_a_chosen_tag_stays_among_the_choices_past_the_most_frequent(client):
     assert choices(client, "?offers=žyma+39&offers=nieko&kind=other") == [("žyma 39", True), ("nieko", True)]
 
 
-@pytest.mark.slow
 def test_as_many_queries_however_many_members(client):
     queries = [
         "",

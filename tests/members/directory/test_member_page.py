@@ -66,7 +66,6 @@ def test_the_decision_of_admission_is_named(client, founders, coordinator, appli
     assert f"d. protokolas Nr.\xa0{minutes.number}" in page
 
 
-@pytest.mark.slow
 def test_the_decision_named_is_the_last(client, founders, coordinator, applicant):
     application = factories.rejected(applicant, coordinator, founders, name="Naujas")
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")

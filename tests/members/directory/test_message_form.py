@@ -175,7 +175,6 @@ def test_who_keeps_the_page_switches_it_off_and_what_was_being_typed_is_given_ba
     assert client.get(WRITE).status_code == 410
 
 
-@pytest.mark.slow
 def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coordinator(client, writer, coordinator):
     alfa = factories.member("Alfa", email="info@alfa.lt", contact_email="kontaktai@alfa.lt")
     log_in(client, writer).post(WRITE, typed())
@@ -197,7 +196,6 @@ def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coor
     assert (answer.status_code, "Alfa" in answer.content.decode()) == (410, False)
 
 
-@pytest.mark.slow
 def test_who_writes_too_much_is_told_so_and_keeps_the_text(client, member, writer):
     log_in(client, writer)
     for _number in range(message_form.DAILY_MESSAGES_PER_AUTHOR):
@@ -207,7 +205,6 @@ def test_who_writes_too_much_is_told_so_and_keeps_the_text(client, member, write
     assert ReceivedMessage.objects.count() == message_form.DAILY_MESSAGES_PER_AUTHOR
 
 
-@pytest.mark.slow
 def test_new_accounts_write_together_from_one_client_not_much_more_than_one(client, member, monkeypatch):
     monkeypatch.setattr(message_form, "DAILY_MESSAGES_PER_AUTHOR", 3)
     monkeypatch.setattr(message_form, "DAILY_NEWCOMER_MESSAGES_PER_CLIENT", 6)

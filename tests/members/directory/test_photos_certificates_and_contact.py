@@ -156,7 +156,6 @@ def test_backups_and_moves_take_both_files_of_a_photograph():
 # When they go
 
 
-@pytest.mark.slow
 def test_a_merge_keeps_the_photographs_that_have_room_and_says_what_is_lost(desk, django_capture_on_commit_callbacks):
     kept = factories.member("Alfa", certifications=["ISO 9001"])
     other = factories.member("Beta", certifications=["EN 1090"], public_contact=ONA)

@@ -310,7 +310,6 @@ def first(found) -> str:
     return next((str(row.name if isinstance(row, Member) else row.title_lt) for row in found[:1]), "")
 
 
-@pytest.mark.slow
 def test_the_table_holds(settled):
     faults = [
         (query, expected, found)
@@ -356,7 +355,6 @@ def test_a_word_just_begun_is_no_typo(settled):
         assert Member.objects.corrected(query_words(typed)) == query_words(typed)
 
 
-@pytest.mark.slow
 def test_the_table_is_no_work_for_a_plain_search(settled):
     """This shows that `TABLE` is demanding: a plain substring search cannot pass it."""
     columns = ("name", "legal_name", "summary_lt", "summary_en", "offers", "seeks")

@@ -65,7 +65,6 @@ def outcome(fee) -> tuple[str, Decimal]:
     return Member.objects.get(pk=fee.member_id).status, fee.amount
 
 
-@pytest.mark.slow
 def test_charging_the_months_sends_a_new_notice_and_drops_later_years(client, fee):
     fees.notice(fee)
     later = fees.fee(fee.member, year=2025)
@@ -200,7 +199,6 @@ def test_the_answer_holds_when_a_colleague_ends_the_membership_earlier(client, f
     assert outcome(fee) == ("former", 0)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("choice", "left"), [("keep", "500"), ("months", "50")])
 def test_the_step_shows_the_email_about_the_debt(client, fee, choice, left):
     fees.payment(fees.fee(fee.member, year=2025), "100")

@@ -39,7 +39,7 @@ from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.mail.waiting import mark_queued_as_sent
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 NEW_YEAR = date(2025, 1, 1)
 APRIL = date(2024, 4, 1)
 JULY = date(2024, 7, 1)

@@ -25,7 +25,7 @@ from tests.support import factories
 from tests.support.fees.camt_files import read
 from tests.support.fees.factories import fee_settings, staff_member
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 
 EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))["members"]
 

@@ -30,7 +30,6 @@ def first_fees(day) -> list[tuple[str, int, int]]:
     return [("entry", day.year, 77), ("yearly", day.year, 100 * (13 - day.month))]
 
 
-@pytest.mark.slow
 def test_admission_proposes_unsent_fees_and_shows_them_only_to_staff_with_fees(
     client, applicant, coordinator, founders
 ):

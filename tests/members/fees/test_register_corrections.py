@@ -133,7 +133,6 @@ def test_a_payment_that_comes_second_is_not_recorded_for_a_mistake(desk, colleag
     assert not Payment.objects.exists()
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_payment_that_races_a_merge_covers_the_fee_that_stays(desk, fee):
     second = fees.fee()

@@ -69,7 +69,6 @@ def test_the_payment_card_names_the_earliest_last_day(client, member):
     assert "2031\xa0m. kovo\xa02\xa0d." in card.partition("Sumokėti iki")[2]
 
 
-@pytest.mark.slow
 def test_only_main_representatives_are_told_of_fees_and_only_if_there_are_any(client, member):
     def organisations_page():
         return markup(client.get(reverse("edit-organisation", args=[member.slug])))

@@ -104,7 +104,6 @@ def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
     }
 
 
-@pytest.mark.slow
 def test_the_coordinator_publishes_what_she_has_seen_and_the_log_says_so(desk, answers):
     assert PUBLISH in desk.get(f"/admin/reports/year/?year={YEAR}").text
     seen = desk.get(PUBLISH)
@@ -118,7 +117,6 @@ def test_the_coordinator_publishes_what_she_has_seen_and_the_log_says_so(desk, a
     assert f"Paskelbtos {YEAR}\xa0m. bendros sumos" in markup(desk.get("/admin/log/"))
 
 
-@pytest.mark.slow
 def test_the_settings_publish_only_the_numbers_that_their_page_showed(desk, answers):
     change(answers, exports=1000, research=100)
     opened = desk.get(page("texts"))

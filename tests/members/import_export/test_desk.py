@@ -339,7 +339,6 @@ def test_what_is_no_table_of_members_is_refused_in_words(desk, content, said):
     assert Upload.objects.count() == 0
 
 
-@pytest.mark.slow
 def test_rows_and_columns_that_a_spreadsheet_has_left_empty_take_no_memory():
     """A file of a few megabytes can contain a million empty rows or columns."""
     tracemalloc.start()
@@ -355,7 +354,6 @@ def test_a_workbook_of_thousands_of_columns_is_refused(desk):
     assert "ne daugiau kaip 100" in text(choose(desk, workbook(["name"], far), "a.xlsx"))
 
 
-@pytest.mark.slow
 def test_a_workbook_that_unpacks_to_any_size_is_refused(desk):
     content = bomb()
     assert len(content) < 1_000_000

@@ -14,7 +14,7 @@ from members.models import Member, Representative, Tag
 from tests.support import factories
 from tests.support.processes import after
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 Act = tuple[models.Model, Callable[[], Any]]  # This pairs a row with a function that writes to it.
 
 

@@ -58,7 +58,6 @@ def descriptions() -> list[str]:
     return list(MemberPhoto.objects.values_list("alt_lt", flat=True))
 
 
-@pytest.mark.slow
 def test_a_phones_photograph_is_stored_upright_and_small_without_its_location(editor, member):
     exif = Image.Exif()
     exif[ExifTags.Base.Orientation] = 6

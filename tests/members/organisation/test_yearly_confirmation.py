@@ -49,7 +49,6 @@ def waits(client, coordinator) -> bool:
     return "members-unconfirmed" in waiting
 
 
-@pytest.mark.slow
 def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees_it(client, owner, coordinator):
     subjects: list[tuple[str, str]] = []
     for days, members in ((0, 1), (0, 0), (13, 0), (1, 1), (14, 1), (14, 0), (100, 0)):

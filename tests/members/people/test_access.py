@@ -33,7 +33,7 @@ from tests.support.members.access import account, edit_member, edit_person, repr
 from tests.support.members.import_export import choose, press
 from tests.support.news.posts import make_post
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 def removal_page(member: Member) -> str:

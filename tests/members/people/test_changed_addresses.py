@@ -325,7 +325,6 @@ def test_an_answer_follows_a_corrected_contact_address(member):
     assert CallAnswer.objects.get().email == NEW
 
 
-@pytest.mark.slow
 def test_a_shared_mailbox_stays_with_the_colleague_whom_the_contact_entry_names(coordinator):
     member = factories.member(contact_name="Rasa Rasaitė", contact_email=OLD, email=OLD)
     person = represent(member, "ona", **ONA)

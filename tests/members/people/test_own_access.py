@@ -86,7 +86,6 @@ def test_lead_coordinators_are_told_if_there_is_no_administrator(colleague, coor
     assert OutgoingMail.objects.get(kind="own_access").to == coordinator.email
 
 
-@pytest.mark.slow
 def test_nobody_is_told_of_a_role_for_somebody_else_or_of_a_lower_one(colleague, superuser):
     appoint(factories.member(), colleague, "ona")
     appoint(factories.member(), superuser, "rasa")

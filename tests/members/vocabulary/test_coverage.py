@@ -161,7 +161,6 @@ def test_changes_in_plain_sql_are_followed():
     assert names_found("lathe") == []
 
 
-@pytest.mark.slow
 def test_no_two_default_terms_have_a_name_with_the_same_stems(vocabulary):
     shared = TagName.objects.values("stems").annotate(terms=Count("tag", distinct=True)).filter(terms__gt=1)
     assert list(shared) == []

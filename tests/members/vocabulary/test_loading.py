@@ -80,7 +80,6 @@ def rows() -> list[list[dict]]:
     return [list(model.objects.order_by("pk").values()) for model in models]
 
 
-@pytest.mark.slow
 def test_migrate_adds_the_vocabulary_once_the_portal_has_members():
     call_command("migrate", verbosity=0)
     assert english() == {}
@@ -186,7 +185,6 @@ def test_a_corrected_file_corrects_its_idle_terms(food):
     assert (english(), TagGroup.objects.get().name_en) == ({"sūriai": "cheeses"}, "Dairy")
 
 
-@pytest.mark.slow
 def test_the_command_without_a_file_returns_to_the_default_vocabulary(food):
     call_command("load_vocabulary", food)
     call_command("load_vocabulary")

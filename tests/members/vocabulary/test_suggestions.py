@@ -33,7 +33,6 @@ def field_of(name: str) -> str:
     return f"english_{Tag.objects.get(name_lt=name).pk}"
 
 
-@pytest.mark.slow
 def test_suggestions_come_from_the_vocabulary_in_the_language_of_the_page(owner, vocabulary):
     factories.member(offers=["frezuoti kaušai"])
 
@@ -51,7 +50,6 @@ def test_suggestions_come_from_the_vocabulary_in_the_language_of_the_page(owner,
     assert suggested("%") == suggested("qqq") == []
 
 
-@pytest.mark.slow
 def test_a_member_is_asked_for_the_english_name_of_what_the_vocabulary_lacks(owner, vocabulary):
     page = save(owner, offers="CNC frezavimas, varpų liežuviai")
     assert page.text.count(QUESTION) == 1
@@ -113,7 +111,6 @@ def test_what_stays_untranslated_is_housekeeping(client, coordinator):
     assert [tag.name_lt for tag in rows.context["cl"].result_list] == ["varpai", "virvės"]
 
 
-@pytest.mark.slow
 def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordinator, vocabulary):
     factories.member("Alfa", offers=["varpų tekinimas"])
     client.force_login(coordinator)
@@ -127,7 +124,6 @@ def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordin
     assert "varpų tekinimas" in TagGroup.objects.with_offers().get(pk=group.pk).offers
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["medus", "ąžuolo gilės", "fanera"])
 def test_a_tag_is_only_in_the_group_that_the_coordinator_chose(client, coordinator, vocabulary, name):
     factories.member("Alfa", offers=[name, f"{name} urmu"])

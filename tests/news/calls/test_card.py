@@ -38,7 +38,6 @@ def test_matching_calls_come_first_then_her_own_and_then_the_soonest(members):
     assert shown == [("tinka", ["pjovimas"]), ("sava", []), ("d10", []), ("d11", [])]
 
 
-@pytest.mark.slow
 def test_a_call_reaches_the_offers_that_cover_it_and_not_the_broader_ones(members, vocabulary):
     Member.objects.filter(name="Alfa").update(offers=["CNC frezavimas"])
     Member.objects.filter(name="Beta").update(offers=["mechaninis apdirbimas"])

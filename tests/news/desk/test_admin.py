@@ -61,7 +61,6 @@ def test_the_lithuanian_text_is_required_and_what_was_typed_stays(desk, missing)
     assert "Oak feast" in answer.content.decode()
 
 
-@pytest.mark.slow
 def test_a_text_that_would_take_long_to_show_is_refused(desk):
     errors = desk.post(ADD, data(body_lt="[" * 30_007)).context["adminform"].form.errors
     assert "ištrinkite bent 7 ženklus" in errors["body_lt"][0]

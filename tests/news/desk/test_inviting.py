@@ -57,7 +57,6 @@ def invited(desk):
     return event
 
 
-@pytest.mark.slow
 def test_an_event_published_in_silence_is_sent_later_to_those_who_have_not_registered(desk):
     subscribe("alfa", "svecias", "ateis")
     event = factories.event(is_mailed=False)
@@ -88,7 +87,6 @@ def test_a_repeated_invitation_does_not_say_that_it_reaches_nobody(desk, invited
     assert "pasieks 0 iš" not in shown
 
 
-@pytest.mark.slow
 def test_a_registration_answers_for_the_member_and_a_cancellation_for_the_person(desk):
     add_colleague("Alfa", "kolega")
     add_colleague("Beta", "kitas")
@@ -115,7 +113,6 @@ def test_a_guest_from_an_earlier_waiting_list_is_invited_again(desk):
     assert queued() == ["laukia"]
 
 
-@pytest.mark.slow
 def test_a_call_is_not_repeated_to_a_member_that_answered_or_withdrew(desk):
     add_colleague("Alfa", "kolega")
     subscribe("kolega")
@@ -130,7 +127,6 @@ def test_a_call_is_not_repeated_to_a_member_that_answered_or_withdrew(desk):
     assert queued() == ["gama"]
 
 
-@pytest.mark.slow
 def test_a_second_press_or_a_stale_tab_repeats_nothing_but_a_new_page_does(desk, invited):
     pressed = {**filled_in(desk.get(page(invited)), "seen"), "to": "unanswered"}
     desk.post(page(invited), pressed)
@@ -157,7 +153,6 @@ def test_staff_who_may_not_email_all_members_repeat_it_only_to_subscribers(desk,
     assert queued() == ["svecias"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("change", [{"venue": "Utena"}, {"body_lt": "Utena laukia."}])
 def test_a_repeated_invitation_is_renewed_by_an_edit_and_recalled_with_its_body(desk, invited, change):
     invite(desk, invited, "unanswered")

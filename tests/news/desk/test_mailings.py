@@ -117,7 +117,6 @@ def test_erasing_a_participant_erases_the_email_to_them(desk, event):
     assert not OutgoingMail.objects.filter(to="ona@example.org").exists()
 
 
-@pytest.mark.slow
 def test_staff_see_only_the_emails_of_their_area(desk, event):
     news, members = staff_of("news"), staff_of("members")
     upload = SimpleUploadedFile("a.pdf", b"%PDF-1.4 %%EOF")
@@ -195,7 +194,6 @@ def notice(desk, meeting) -> str:
     return desk.post(url, {**filled_in(desk.get(url), "text_lt"), **typed}).url
 
 
-@pytest.mark.slow
 def test_a_notice_to_all_members_is_listed_with_its_event_and_counts_as_an_email_to_members(desk, meeting):
     unreachable = factories.member(name="Beta")
     Subscription.objects.choose("alfa@example.org", "mailings", False, "lt")

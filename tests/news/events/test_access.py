@@ -95,7 +95,6 @@ def erase(alfa, desk):
     anonymise(ona())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_moved", [False, True])
 @pytest.mark.parametrize(
     "remove",
@@ -153,7 +152,6 @@ def test_the_removal_page_names_who_loses_a_place_and_which_colleagues_keep_thei
     assert not was_sent_the_link("ona")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["suspend", "end"])
 def test_a_step_out_of_the_cluster_names_and_frees_the_places_of_all_its_people(kind, alfa, beta, desk):
     meeting = factories.event(places=3, online_url=JOIN)
@@ -225,7 +223,6 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
     assert statuses(meeting) == {"Benas": "cancelled"}
 
 
-@pytest.mark.slow
 def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeting, desk):
     Member.objects.update(contact_name="Benas Benaitis")
     register(meeting, "benas")
@@ -285,7 +282,6 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["ended", "removed"])
 def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor_the_link(how, alfa, beta, meeting):
     represent(beta, "cezaris")

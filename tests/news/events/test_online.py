@@ -33,7 +33,6 @@ def test_the_page_and_the_api_say_where_it_is(desk, client, venue, link, where, 
     assert client.get("/api/v1/events").json()["results"][0]["is_online"] == is_online
 
 
-@pytest.mark.slow
 def test_a_link_that_comes_later_reaches_everybody_who_has_or_gets_a_place(desk, clock):
     event = factories.event(venue="", places=1)
     (ona,) = register(event, "ona")

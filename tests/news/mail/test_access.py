@@ -16,7 +16,6 @@ from tests.support.news.registrations import mails
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.slow
 def test_the_public_email_has_access_only_where_there_is_neither_a_representative_nor_a_contact():
     alfa = factories.member("Alfa", email="Info@example.org")
     assert with_access(alfa) == {"info"}
@@ -51,7 +50,6 @@ def test_a_removed_contact_person_is_not_invited_with_all_the_others(coordinator
     assert [invitation.email for invitation in MemberInvitation.objects.all()] == ["jonas@example.org"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("folder", ["/mano-organizacija/", "/en/my-organisation/"])
 def test_a_public_email_that_an_editor_typed_has_no_access_even_when_nobody_is_left(folder, desk):
     alfa = factories.member("Alfa")

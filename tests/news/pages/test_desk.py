@@ -11,7 +11,6 @@ pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/?kind=page"
 
 
-@pytest.mark.slow
 def test_a_page_is_written_previewed_published_hidden_and_deleted(desk, client):
     data = {"title_lt": "Projektai", "body_lt": "Tekstas", "linked_from": "footer", "short_title_en": "Projects"}
     assert "<time" not in desk.post(ADD, {**data, "_preview": "lt"}).text

@@ -58,7 +58,6 @@ def test_an_erasure_deletes_her_proposals_and_leaves_the_post_to_the_member(alfa
     assert set(OutgoingMail.objects.values_list("status", "content")) == {("discarded", None)}
 
 
-@pytest.mark.slow
 def test_no_table_names_the_author_after_her_erasure_whatever_the_desk_has_decided(desk, alfa):
     """Her name is in everything that she typed and was not published. Every column is searched, sealed ones too."""
     author = represent(alfa, ADDRESS.partition("@")[0], first_name="Žygimantė", last_name=NAME)

@@ -44,7 +44,6 @@ def test_the_picture_of_a_proposal_that_has_waited_long_is_not_abandoned(illustr
     assert Proposal.objects.get().picture == illustrated.picture
 
 
-@pytest.mark.slow
 def test_a_picture_is_kept_after_an_error_and_a_double_press_stores_it_once(signed_in):
     refused = signed_in.post(NEW, {**NEWS, "picture_file": photo((1600, 800))})
     assert list(refused.context["form"].errors) == ["picture_description"]

@@ -51,7 +51,6 @@ def test_a_run_adds_nothing_to_another_cluster(settings, capsys):
     assert not User.objects.exists()
 
 
-@pytest.mark.slow
 def test_a_run_begins_with_the_cluster_of_a_file_and_later_ones_go_on_with_it(settings, tmp_path, capsys):
     settings.DEMO = True
     settings.DATA_DIR = tmp_path / "data"

@@ -1,6 +1,5 @@
 """Tests of “Cancel and correct”."""
 
-import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
@@ -92,7 +91,6 @@ def test_a_member_that_no_longer_votes_is_told_of_the_cancellation_and_not_led_o
     assert f'"{new.get_absolute_url()}"' not in client.get(question.get_absolute_url()).text
 
 
-@pytest.mark.slow
 def test_the_correction_of_a_repeated_vote_needs_a_quorum_and_its_minutes_give_the_reason(desk, coordinator, question):
     new = correct(desk, ask_again(closed(question), coordinator, in_days(7)))
     assert (new.ballot.rule.votes_for_quorum(3), new.files.count()) == (2, 1)

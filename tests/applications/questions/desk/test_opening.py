@@ -58,7 +58,6 @@ def test_a_changed_electorate_is_shown_before_the_vote_opens(desk):
     assert Question.objects.get().ballot.entitled.count() == 4
 
 
-@pytest.mark.slow
 def test_a_used_form_with_another_text_says_so_and_can_open_a_second_vote(desk):
     confirmed = filled_in(preview(desk))
     desk.post(NEW, confirmed)
@@ -88,7 +87,6 @@ def test_too_many_files_are_refused(desk, settings):
     assert list(preview(desk).context["form"].errors) == ["files"]
 
 
-@pytest.mark.slow
 def test_a_vote_without_a_quorum_is_asked_again_once_and_both_link_to_each_other(desk, question):
     closed(question)
     assert waits(desk)["questions-inquorate"] == [question.title]

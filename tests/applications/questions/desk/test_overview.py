@@ -1,6 +1,5 @@
 """A written vote on its overview, and on the desk's shared pages."""
 
-import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
@@ -23,7 +22,6 @@ def overview(desk, question, **query):
     return desk.get(reverse("admin:question", args=[question.pk]), query)
 
 
-@pytest.mark.slow
 def test_comments_objections_and_missing_votes_can_be_listed(desk, coordinator, question, members):
     alfa, beta, gama = members
     cast_vote(question, alfa.owner, "for", "<i>Pritariame</i>")
@@ -47,7 +45,6 @@ def test_a_member_that_lost_its_representative_is_unreachable_unless_it_has_vote
     assert list(overview(desk, question, reach="").context["reach"].unreachable.values()) == [[members[1]]]
 
 
-@pytest.mark.slow
 def test_the_start_page_leads_to_the_minutes_for_a_month(desk, coordinator, question, members, clock):
     clock.move(seconds=1)
     record_votes(question, coordinator, dict.fromkeys(members, "for"), in_days(0), "Raštas")
@@ -59,7 +56,6 @@ def test_the_start_page_leads_to_the_minutes_for_a_month(desk, coordinator, ques
     assert "questions-decided" not in waits(desk)
 
 
-@pytest.mark.slow
 def test_more_members_need_no_more_queries(desk, coordinator, members):
     def count_queries():
         question = opened(coordinator)
@@ -76,7 +72,6 @@ def test_more_members_need_no_more_queries(desk, coordinator, members):
     assert count_queries() == few
 
 
-@pytest.mark.slow
 def test_only_staff_who_work_on_applications_find_a_question(desk, question, members):
     cast_vote(question, members[0].owner, "for")
     pages = ["/admin/", "/admin/log/", "/admin/search/?q=biudzet", "/admin/questions/", "/admin/mail/outgoingmail/"]
@@ -92,7 +87,6 @@ def test_only_staff_who_work_on_applications_find_a_question(desk, question, mem
     assert {ask(f"/admin/questions/{path}/").status_code for path in paths for ask in (desk.get, desk.post)} == {403}
 
 
-@pytest.mark.slow
 def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coordinator, members):
     DecisionRule.objects.create(voting_days=10)
     question = opened(coordinator, majority="unanimity")

@@ -18,7 +18,7 @@ from applications.desk import steps
 from cluster_portal.base.forms.prompts import Prompts
 from tests.support import factories
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 
 PHONE = (
     "Įrašykite numerį su šalies kodu, pavyzdžiui, +370 612 34567.",

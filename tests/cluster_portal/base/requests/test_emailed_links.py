@@ -225,7 +225,6 @@ def test_the_look_at_all_logs_after_the_suite_finds_what_was_not_masked(applicat
     assert [line.split(":")[1] for line in found] == ["2", "3"]
 
 
-@pytest.mark.slow
 def test_gunicorns_logs_hold_no_token(tmp_path):
     port = free_port()
     log = tmp_path / "web.log"

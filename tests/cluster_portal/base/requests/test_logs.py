@@ -39,7 +39,6 @@ def test_an_object_has_no_letter_that_a_terminal_or_a_reader_of_lines_obeys():
     assert (line.isascii(), len(line.splitlines())) == (True, 1)
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_worker_logs_only_a_failed_task_and_names_the_request_that_has_caused_it(tmp_path):
     log = tmp_path / "worker.log"

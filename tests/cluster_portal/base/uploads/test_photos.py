@@ -18,7 +18,6 @@ from members.organisation.logo import resize_to_png
 from tests.support import photographs
 
 
-@pytest.mark.slow
 def test_both_files_of_a_detailed_photograph_keep_their_pixels_within_their_bytes():
     large, small = resize_photo(photographs.photograph())
     assert small is not None
@@ -27,7 +26,6 @@ def test_both_files_of_a_detailed_photograph_keep_their_pixels_within_their_byte
     assert SMALL_BYTES / 2 < small.size <= SMALL_BYTES
 
 
-@pytest.mark.slow
 def test_a_photograph_without_a_small_copy_is_as_light_as_one():
     large, small = resize_photo(photographs.photograph(size=(720, 540)))
     assert small is None

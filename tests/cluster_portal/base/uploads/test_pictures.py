@@ -158,7 +158,6 @@ REFUSED = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("what", REFUSED)
 def test_a_picture_that_would_take_much_memory_is_refused(what):
     content, code = REFUSED[what]
@@ -174,7 +173,6 @@ def test_the_refusal_names_the_largest_size_of_that_shape():
     assert 15_900_000 < 4898 * 3266 <= 16_000_000
 
 
-@pytest.mark.slow
 def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader():
     """This applies to every mode. A 64-megapixel photo is decoded at half size, and a logo is scaled down."""
     profile = wide_profile()

@@ -80,7 +80,6 @@ def document() -> SimpleUploadedFile:
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("fault", [full_disk, no_folder, no_bucket])
 def test_what_cannot_be_stored_is_told_at_its_file(
     fault, client, applicant, coordinator, founders, settings, tmp_path, monkeypatch

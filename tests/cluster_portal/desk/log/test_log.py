@@ -73,7 +73,6 @@ def everything(coordinator: User) -> Application:
     return application
 
 
-@pytest.mark.slow
 def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django_assert_max_num_queries):
     client.force_login(coordinator)
     everything(coordinator)
@@ -96,7 +95,6 @@ def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django
     assert len(kinds) >= 8
 
 
-@pytest.mark.slow
 def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypatch):
     """Pagination must work although all rows of a transaction have the same timestamp."""
     client.force_login(coordinator)
@@ -118,7 +116,6 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
         assert client.get(LOG, {"p": impossible}).context["page"].keys == places[:7]
 
 
-@pytest.mark.slow
 def test_the_log_is_asked_by_person_record_and_day(client, coordinator):
     client.force_login(coordinator)
     application = everything(coordinator)

@@ -37,8 +37,6 @@ from tests.support import factories
 from tests.support.processes import database_url
 from tests.support.restorable_portal import Portal, on_server, state
 
-pytestmark = pytest.mark.slow
-
 
 def test_a_restored_portal_has_all_that_was_backed_up(portal):
     """An owner who is not a superuser restores the rows, files, history guards and the runtime role's privileges."""

@@ -38,8 +38,6 @@ from tests.support.markup import markup
 from tests.support.processes import Inbox, Worker, eventually, smtp_server
 from tests.support.restorable_portal import on_server, state
 
-pytestmark = pytest.mark.slow
-
 
 @contextmanager
 def restoring(portal) -> Iterator[tuple[Any, Iterator[str]]]:

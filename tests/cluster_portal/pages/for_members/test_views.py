@@ -83,7 +83,6 @@ def page_of(client, user):
 # What waits
 
 
-@pytest.mark.slow
 def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_page_that_opens(client, member, owner):
     fee_factories.fee_settings()
     editor = representative(member, "editor")
@@ -295,7 +294,6 @@ def test_the_people_of_a_former_member_are_refused(client, member, owner):
         assert "ask its main representative" not in markup(response)
 
 
-@pytest.mark.slow
 def test_the_number_of_queries_does_not_grow_with_the_rows(keeping, client, member, owner, founders, coordinator):
     fee_factories.fee_settings()
     Representative.objects.filter(user=founders[0].voter).delete()

@@ -37,7 +37,6 @@ def as_pdf(text: str) -> bytes:
     )
 
 
-@pytest.mark.slow
 def test_it_is_saved_for_its_year_shown_in_both_languages_and_logged(client, coordinator, year, form_url):
     type(coordinator).objects.filter(pk=coordinator.pk).update(language="en")
     client.force_login(coordinator)

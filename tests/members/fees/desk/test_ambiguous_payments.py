@@ -28,7 +28,7 @@ OF_ALFA = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "UAB Alfa", camt.PAYER,
 UNNUMBERED = replace(OF_ALFA, purpose="Nario mokestis")
 # These words are in the answer by which a credit replaces a payment by hand of 600 euros.
 SAME = "was recorded by hand (€600"
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_english")]
+pytestmark = pytest.mark.usefixtures("in_english")
 
 
 def overdue(member, year=2024):

@@ -18,7 +18,7 @@ from tests.support.fees.statement_review import URL, choice, form_of, groups, of
 DAY = date(2024, 3, 1)
 IN_WORDS = ExampleEntry(DAY, Decimal(600), "Nario mokestis", "UAB Alfa", "LT1", reference="1")
 REFUND = ExampleEntry(DAY + timedelta(40), Decimal(-600), "Pavedimas", "UAB Alfa", "LT1", reference="back")
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("in_english")]
+pytestmark = pytest.mark.usefixtures("in_english")
 
 
 @pytest.fixture

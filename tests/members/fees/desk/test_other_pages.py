@@ -75,7 +75,6 @@ def test_other_staff_see_no_fees_in_the_register_and_pay_no_queries_for_them(des
     assert desk.get(MEMBERS, {"fees": "unpaid"}).status_code == 400
 
 
-@pytest.mark.slow
 def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     year = timezone.localdate().year
     members = [factories.member(), factories.member()]

@@ -84,7 +84,6 @@ def walk(client, *paths: str) -> dict[str, str]:
     return pages
 
 
-@pytest.mark.slow
 def test_staff_who_work_on_everything_else_find_no_fee_anywhere(client, fee, coordinator):
     member = fee.member
     duplicate = factories.member("Alfa kita")
@@ -122,7 +121,6 @@ def test_staff_who_work_on_everything_else_find_no_fee_anywhere(client, fee, coo
     assert OutgoingMail.objects.get(pk=mail.pk).status == "failed"
 
 
-@pytest.mark.slow
 def test_staff_who_work_only_on_fees_reach_them_and_meet_no_closed_door(client, fee):
     client.force_login(factories.person(is_staff=True, desk_areas=[DeskArea.FEES]))
     pages = walk(client, "/admin/")
@@ -134,7 +132,6 @@ def test_staff_who_work_only_on_fees_reach_them_and_meet_no_closed_door(client, 
     assert set(expected) <= {urlsplit(path).path for path in pages}
 
 
-@pytest.mark.slow
 def test_a_cluster_without_fees_sees_only_where_to_set_them(client):
     Identity.objects.update(fee_lt="Nemokama")  # Until then, “First steps” asks for the fee.
     client.force_login(factories.person(is_staff=True, language="en"))

@@ -102,7 +102,6 @@ def test_the_notice_of_a_member_without_an_address_is_issued_and_downloaded(desk
     assert download.content.startswith(b"%PDF")
 
 
-@pytest.mark.slow
 def test_a_reminder_has_the_balance_of_the_press_and_goes_once(desk):
     partly = overdue("Alfa")
     overdue("Alfa", member=partly.member, year=YEAR - 1, amount="50")

@@ -174,7 +174,6 @@ def test_leaving_a_credit_out_and_choosing_its_fee_saves_nothing(desk, fees, ans
     assert not Payment.objects.exists()
 
 
-@pytest.mark.slow
 def test_twenty_members_that_pay_their_own_notices_need_no_answer(desk):
     notices = [notice(fee(factories.member(f"Įmonė {number}"), year=2024)) for number in range(20)]
     page = upload(desk, *[ExampleEntry(DAY, one.to_pay, one.number, f"UAB {one.member_name}") for one in notices])
@@ -242,7 +241,6 @@ def test_more_questions_than_a_request_can_answer_are_refused_at_the_upload(desk
     assert "too many entries" in upload(desk, SUGGESTION, replace(SUGGESTION, reference="9")).text
 
 
-@pytest.mark.slow
 def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_changed(desk, fees, monkeypatch):
     monkeypatch.setattr(statement_review, "CHECKBOXES_MAX", 5)
 

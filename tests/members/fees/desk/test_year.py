@@ -167,7 +167,6 @@ def test_an_impossible_year_or_filter_shows_the_current_fees(desk, year):
     assert listed(page(desk, year=year, show=year)) == [yearly.pk]
 
 
-@pytest.mark.slow
 def test_more_fees_take_no_more_queries(desk):
     def queries() -> list[int]:
         for year in (2025, 2026):

@@ -15,7 +15,6 @@ from tests.support.processes import s3_bucket
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.slow
 def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applicant):
     """Uploads continue during the move. Nothing is deleted until all is copied, and every step can be repeated."""
     settings.DATA_DIR = tmp_path
