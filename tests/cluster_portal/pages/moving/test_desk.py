@@ -123,6 +123,15 @@ def test_tests_stay_behind_with_their_posts_pictures_notes_and_own_tags(moving, 
     assert not Picture.objects.exists()
 
 
+def test_an_applications_note_does_not_arrive_as_that_of_the_member_with_its_primary_key(moving, superuser):
+    with moving():
+        member = factories.member("Alfa")
+        application = factories.application(factories.person(), pk=member.pk)
+        Note.objects.create(record=member, text="Apie narį", author=superuser)
+        Note.objects.create(record=application, text="Apie prašymą", author=superuser)
+    assert [note.text for note in Note.objects.all()] == ["Apie narį"]
+
+
 def test_what_members_have_yet_to_hear_of_arrives_as_a_draft(moving, client):
     now = timezone.now()
     with moving():
