@@ -167,6 +167,10 @@ PAGES_1_7_0 = {
         "/admin/members/member/16/": ["Sausio 3 d. raštas Nr. 2"],
     },
 }
+PAGES_1_8_0 = {
+    "nobody": {"/": ['href="https://slenis.example.org/"']},
+    "coordinator": {"/admin/members/fee/30/": ["MP-2027-002"]},
+}
 PAGES = {
     "1.0.0": PAGES_1_0_0,
     "1.1.0": PAGES_1_1_0,
@@ -176,6 +180,7 @@ PAGES = {
     "1.5.0": PAGES_1_5_0,
     "1.6.0": PAGES_1_6_0,
     "1.7.0": PAGES_1_7_0,
+    "1.8.0": PAGES_1_8_0,
 }
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
