@@ -15,8 +15,8 @@ are new tables or columns, make another archive:
 
 Suspend the worker before the restore. It would send the waiting emails and delete the expired rows.
 
-Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, add its commit below, and let
-`tests/deploy/drill.py` upgrade from it.
+Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, add its commit below, let
+`tests/deploy/drill.py` upgrade from it, and turn the goals of `tests/benchmarks/waiting.py` that it met into guards.
 """
 
 COMMITS = {

@@ -23,6 +23,7 @@ class Clock:
         self.set_to(datetime(year, month, day, hour, minute, second, tzinfo=timezone.get_default_timezone()))
 
     def set_to(self, moment: datetime, *, running: bool = False) -> None:
+        """Set the clock. With `running`, it goes on from that moment."""
         # A datetime would also change the time zone of the process, and a float would lose microseconds.
         self.traveller.move_to(moment.isoformat(), tick=running)
 

@@ -6,7 +6,6 @@ from datetime import timedelta
 
 import pytest
 from django.test import Client
-from django.urls import reverse
 from django.utils import timezone, translation
 
 from members.desk.merging import merge_members
@@ -14,7 +13,7 @@ from news.models import Post
 from news.new_member_post import publish_new_member_post
 from tests.support import factories
 from tests.support.markup import markup
-from tests.support.news.posts import draft_post
+from tests.support.news.posts import form_url, news_post
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -23,10 +22,6 @@ ADD = "/admin/news/post/add/"
 
 def data(**changes) -> dict:
     return {"title_lt": "Ąžuolų šventė", "body_lt": "Tekstas", **changes}
-
-
-def change(post: Post) -> str:
-    return reverse("admin:news_post_change", args=[post.pk])
 
 
 def test_no_script_of_djangos_moves_the_focus_or_fills_in_an_address_that_is_in_use(desk):
@@ -72,14 +67,14 @@ def test_a_long_text_is_taken(desk):
 
 
 def test_an_address_that_is_taken_is_refused(desk):
-    draft_post()
+    news_post()
     [error] = desk.post(ADD, data(slug="a")).context["adminform"].form.errors["slug"]
     assert error.startswith("Tokią nuorodos pabaigą jau turi kitas įrašas")
 
 
 def test_the_preview_shows_what_is_typed_and_keeps_nothing(desk):
-    old = draft_post()
-    for address, typed in ((ADD, data(title_en="Oak feast")), (change(old), data(slug="a", title_en="Oak feast"))):
+    old = news_post()
+    for address, typed in ((ADD, data(title_en="Oak feast")), (form_url(old), data(slug="a", title_en="Oak feast"))):
         page, english = (markup(desk.post(address, {**typed, "_preview": code})) for code in ("lt", "en"))
         assert ("Tai peržiūra" in page, '<h1 lang="lt">Ąžuolų šventė</h1>' in page) == (True, True)
         assert ("This is a preview" in english, '<h1 lang="en">Oak feast</h1>' in english) == (True, True)
@@ -90,15 +85,15 @@ def test_the_preview_shows_what_is_typed_and_keeps_nothing(desk):
 
 
 def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
-    draft = draft_post()
-    seen = desk.get(change(draft)).context["adminform"].form["seen"].value()
-    desk.post(change(draft), data(slug="a", title_lt="Pirmas", seen=seen))
-    answer = desk.post(change(draft), data(slug="a", title_lt="Antras", seen=seen))
+    draft = news_post()
+    seen = desk.get(form_url(draft)).context["adminform"].form["seen"].value()
+    desk.post(form_url(draft), data(slug="a", title_lt="Pirmas", seen=seen))
+    answer = desk.post(form_url(draft), data(slug="a", title_lt="Antras", seen=seen))
     page = answer.content.decode()
     assert ("Kol rašėte, šį puslapį pakeitė coordinator@example.org" in page, 'value="Antras"' in page) == (True, True)
     assert Post.objects.get().title_lt == "Pirmas"
     again = data(slug="a", title_lt="Antras", seen=answer.context["adminform"].form["seen"].value())
-    desk.post(change(draft), again)
+    desk.post(form_url(draft), again)
     assert Post.objects.get().title_lt == "Antras"
 
 
@@ -131,7 +126,7 @@ def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
     ],
 )
 def test_the_text_of_a_post_is_cleaned_on_the_page_and_in_the_feed(client, body, forbidden):
-    draft_post(status="published", body_lt=f"Tekstas {body}")
+    news_post(status="published", body_lt=f"Tekstas {body}")
     main = markup(client.get("/naujienos/a/")).split('<div class="prose"')[1].split("</div>")[0]
     feed = markup(client.get("/naujienos/atom.xml")).split("<entry")[1]
     assert "Tekstas" in main
@@ -144,13 +139,13 @@ def test_the_text_of_a_post_is_cleaned_on_the_page_and_in_the_feed(client, body,
 
 def test_own_pictures_stay_and_a_main_heading_becomes_a_section(client):
     with translation.override("lt"):
-        text = draft_post(body_lt="# Antraštė\n\n![a](/media/logos/a.png)").html
+        text = news_post(body_lt="# Antraštė\n\n![a](/media/logos/a.png)").html
     assert ("<h2>Antraštė</h2>" in text, 'src="/media/logos/a.png"' in text) == (True, True)
 
 
 def test_the_feed_asks_as_many_queries_for_many_posts_as_for_one(client, django_assert_num_queries):
     for number in range(20):
-        draft_post(slug=f"p{number}", status="published", member=factories.member())
+        news_post(slug=f"p{number}", status="published", member=factories.member())
         if number in (0, 19):
             with django_assert_num_queries(2):  # One query is for the posts and one for the cluster's identity.
                 client.get("/naujienos/atom.xml")
@@ -167,11 +162,11 @@ def test_who_saves_and_stays_is_told_that_they_may_edit_on(desk):
 
 
 def test_a_correction_is_shown_below_the_post_with_its_day_in_both_languages(desk, client):
-    public = draft_post(status="published", body_en="Text", corrections_lt="2026-01-02: pataisyta data")
+    public = news_post(status="published", body_en="Text", corrections_lt="2026-01-02: pataisyta data")
     typed = data(slug="a", body_en="Text", corrections_lt="2026-01-02: pataisyta data\npataisytas vardas")
-    refused = desk.post(change(public), typed).context["adminform"].form.errors
+    refused = desk.post(form_url(public), typed).context["adminform"].form.errors
     assert refused == {"corrections_en": ["Parašykite ir angliškai: naujiena turi anglišką tekstą."]}
-    assert desk.post(change(public), {**typed, "corrections_en": "a name"}).status_code == 302
+    assert desk.post(form_url(public), {**typed, "corrections_en": "a name"}).status_code == 302
     today = f"{timezone.localdate():%Y-%m-%d}"
     shown = " ".join(re.sub("<[^>]*>", "", markup(client.get("/naujienos/a/"))).split())
     assert f"Pataisyta 2026-01-02: pataisyta dataPataisyta {today}: pataisytas vardas" in shown
@@ -181,14 +176,14 @@ def test_a_correction_is_shown_below_the_post_with_its_day_in_both_languages(des
 
 def test_an_announcement_that_is_saved_as_it_stands_has_not_changed(desk):
     announced = publish_new_member_post(factories.member("Beta", summary_lt="Gamina."))
-    shown = desk.get(change(announced)).context["adminform"].form
-    desk.post(change(announced), {name: shown[name].value() or "" for name in shown.fields})
+    shown = desk.get(form_url(announced)).context["adminform"].form
+    desk.post(form_url(announced), {name: shown[name].value() or "" for name in shown.fields})
     saved = Post.objects.get()
     assert (saved.body_lt, saved.body_en) == (announced.body_lt, announced.body_en)
 
 
 def test_a_table_is_a_table_and_a_list_needs_no_empty_line_before_it(client):
-    draft_post(
+    news_post(
         status="published", body_lt="Vietos:\n1. Kaunas\n2. Alytus\n\n| Metai | Nariai |\n| --- | ---: |\n| 2026 | 7 |"
     )
     page = markup(client.get("/naujienos/a/"))
@@ -199,7 +194,7 @@ def test_a_table_is_a_table_and_a_list_needs_no_empty_line_before_it(client):
 
 def test_a_post_says_what_it_lacks_in_english(desk):
     assert "Dar neišversta į anglų kalbą:" not in markup(desk.get(ADD))
-    page = markup(desk.get(change(draft_post(title_en="Alpha", summary_lt="Trumpai"))))
+    page = markup(desk.get(form_url(news_post(title_en="Alpha", summary_lt="Trumpai"))))
     assert "Dar neišversta į anglų kalbą: santrauka, tekstas" in page
 
 
@@ -212,8 +207,8 @@ def test_a_title_that_ends_in_a_quotation_is_quoted_with_one_mark(desk):
 def test_a_post_with_the_former_name_of_its_member_waits_until_it_is_corrected(desk):
     member = factories.member("Alfa-Beta")
     other = factories.member("Delta")
-    late = draft_post(member=member, title_lt="Įmonės naujienos", body_lt="„Alfa\\-Beta“ atidarė cechą.")
-    draft_post(slug="b", member=other, title_lt="Delta atidarė cechą")
+    late = news_post(member=member, title_lt="Įmonės naujienos", body_lt="„Alfa\\-Beta“ atidarė cechą.")
+    news_post(slug="b", member=other, title_lt="Delta atidarė cechą")
     assert not Post.objects.misnamed()
     member.name = "Gama"
     member.save()
@@ -222,16 +217,16 @@ def test_a_post_with_the_former_name_of_its_member_waits_until_it_is_corrected(d
     Post.objects.filter(slug="b").update(title_lt="Delta Plius atidarė cechą")
     assert [found.pk for found in Post.objects.misnamed()] == [late.pk]
     waiting = desk.get("/admin/?show=housekeeping").content.decode()
-    assert waiting.partition("Pataisyti buvusį nario pavadinimą")[2].find(change(late)) > 0
-    desk.post(change(late), data(slug="a", member=member.pk, body_lt="Gama atidarė cechą."))
+    assert waiting.partition("Pataisyti buvusį nario pavadinimą")[2].find(form_url(late)) > 0
+    desk.post(form_url(late), data(slug="a", member=member.pk, body_lt="Gama atidarė cechą."))
     assert not Post.objects.misnamed()
 
 
 def test_posts_with_the_name_of_a_record_that_was_merged_away_wait_too(coordinator):
     kept = factories.member("Gama")
     other = factories.member("Alfa")
-    planned = draft_post(member=other, title_lt="Alfa atidaro cechą", published_at=timezone.now() + timedelta(days=3))
-    draft_post(slug="b", member=other, title_lt="Atidaromas cechas")
+    planned = news_post(member=other, title_lt="Alfa atidaro cechą", published_at=timezone.now() + timedelta(days=3))
+    news_post(slug="b", member=other, title_lt="Atidaromas cechas")
     assert not Post.objects.misnamed()
     merge_members(kept, other, {}, coordinator)
     found = Post.objects.misnamed().get()

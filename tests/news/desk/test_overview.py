@@ -11,7 +11,7 @@ from news.models import Post
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.moments import at
-from tests.support.news.posts import draft_post
+from tests.support.news.posts import news_post
 
 pytestmark = pytest.mark.django_db
 POSTS = "/admin/news/post/"
@@ -32,7 +32,7 @@ def find(answer, path: str) -> list[str]:
     ],
 )
 def test_the_header_says_the_state_and_offers_what_fits_it(desk, fields, days, states, filled, final):
-    post = draft_post(published_at=timezone.now() + timedelta(days=days), **fields)
+    post = news_post(published_at=timezone.now() + timedelta(days=days), **fields)
     page = desk.get(f"{POSTS}{post.pk}/")
     assert find(page, "//div[@class='name']/span") == states
     assert find(page, "//main//a[@class='button']/@href") == [POSTS + url.format(pk=post.pk) for url in filled]
@@ -40,7 +40,7 @@ def test_the_header_says_the_state_and_offers_what_fits_it(desk, fields, days, s
 
 
 def test_the_details_show_the_text_the_files_and_the_history(desk):
-    post = draft_post(body_lt="**Svarbu**")
+    post = news_post(body_lt="**Svarbu**")
     file = factories.document(post)
     Post.objects.update(title_lt="Beta")
     page = desk.get(f"{POSTS}{post.pk}/")
@@ -67,7 +67,7 @@ def test_the_details_have_the_facts_of_the_kind_without_the_empty_ones(desk, mak
 @pytest.mark.parametrize(
     ("make_post", "section", "list_url"),
     [
-        (draft_post, "Naujienos", POSTS),
+        (news_post, "Naujienos", POSTS),
         (factories.event, "Renginiai", f"{POSTS}events/"),
         (factories.call, "Renginiai", f"{POSTS}calls/"),
     ],
@@ -104,6 +104,6 @@ def test_a_deleted_draft_leads_to_the_list_of_its_kind(desk):
 
 @pytest.mark.parametrize(("seconds", "shown"), [(20, []), (60, ["published_at"])])
 def test_the_timeline_shows_no_change_between_two_times_that_read_the_same(seconds, shown):
-    post = draft_post(published_at=at(4, 10))
+    post = news_post(published_at=at(4, 10))
     Post.objects.update(published_at=at(4, 10) + timedelta(seconds=seconds))
     assert [change.field.name for entry in logged_entries(post) for change in entry.changes] == shown

@@ -37,7 +37,7 @@ def invitation(post, language: str = "lt") -> OutgoingMail:
     return OutgoingMail.objects.get()
 
 
-def draft_post(**fields) -> Post:
+def news_post(**fields) -> Post:
     return Post.objects.create(**{"slug": "a", "title_lt": "Alfa", "body_lt": "Tekstas", **fields})
 
 
