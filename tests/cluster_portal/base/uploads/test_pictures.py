@@ -184,13 +184,13 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
         assert Image.open(io.BytesIO(pictures.reencode_in_sandbox(content, MEGABYTE, side))).size == size
 
 
-@pytest.mark.parametrize(("quality", "decoded"), [(82, (100, 100)), (0, (200, 200))], ids=["photograph", "logo"])
-def test_a_jpeg_is_decoded_no_larger_than_needed(monkeypatch, quality, decoded):
+@pytest.mark.parametrize(("quality", "converted"), [(82, (100, 50)), (0, (600, 300))], ids=["photograph", "logo"])
+def test_only_a_photograph_is_shrunk_before_its_colours_are_converted(monkeypatch, quality, converted):
     spy = Mock(wraps=reencoding._to_srgb_without_metadata)
     monkeypatch.setattr(reencoding, "_to_srgb_without_metadata", spy)
-    result = reencode_picture(encoded(Image.new("RGB", (400, 400), "green"), "JPEG"), 100, MEGABYTE, quality)
-    assert spy.call_args.args[0].size == decoded
-    assert Image.open(io.BytesIO(result)).size == (100, 100)
+    result = reencode_picture(encoded(Image.new("RGB", (600, 300), "green"), "JPEG"), 100, MEGABYTE, quality)
+    assert spy.call_args.args[0].size == converted
+    assert Image.open(io.BytesIO(result)).size == (100, 50)
 
 
 def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
