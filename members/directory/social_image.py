@@ -112,7 +112,8 @@ def render_social_image(member: Member | None) -> bytes:
     draw.text((MARGIN, HEIGHT - 78), name_lines[0], fill=cluster.primary_colour, font=name_font)
 
     file = io.BytesIO()
-    picture.quantize(colors=256 if logo else 64).save(file, "PNG", optimize=True)
+    # Pillow's default method would shift the background's colour.
+    picture.quantize(256 if logo else 64, Image.Quantize.MEDIANCUT).save(file, "PNG", optimize=True)
     return file.getvalue()
 
 
