@@ -25,10 +25,15 @@ DEMO_ROUNDS_MAX = 3
 VISITS = 300
 MEMORY = "the demo's memory"
 # As a guard against slowing down, these figures may be at most this share of the previous release's.
-GUARDED = ("the first start", MEMORY, "a log-in", "opening a written vote", "an import's longest SQL statement")
+GUARDED = (
+    "the first start",
+    MEMORY,
+    "a log-in",
+    "opening a written vote",
+    "an import's longest SQL statement",
+    "an upload of six photographs",
+)
 GOALS = dict.fromkeys(GUARDED, 1.15)
-# This goal is a share of the time of 1.7.0. Against a later release, the figure belongs among the guarded ones.
-GOALS["an upload of six photographs"] = 0.7
 
 
 def measure(bench: Bench) -> Iterator[Figure]:

@@ -28,5 +28,6 @@ COMMITS = {
     "1.5.0": "97029e29",
     "1.6.0": "87cc5bd8",
     "1.7.0": "649cef17",
+    "1.8.0": "1076aa55",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
