@@ -161,7 +161,10 @@ def describe_stages(application: Application) -> list[str]:
         Stage.AWAITED: _("The signed papers have not arrived."),
         Stage.DONE: _("The papers have arrived. Check that they are signed."),
     }
-    sentences = list(filter(None, [fee.get(application.fee_stage), papers.get(application.papers_stage)]))
+    asked = ""
+    if application.terms_fee:
+        asked = _("The applicant was asked to pay %(amount)s.") % {"amount": euros(application.terms_fee)}
+    sentences = list(filter(None, [asked, fee.get(application.fee_stage), papers.get(application.papers_stage)]))
     if application.terms_fee and application.is_open and _is_exempt(application):
         sentences.append(_("It was asked for the entry fee, but as a former member it will not be charged one."))
         if Progress(application).awaits_fee:

@@ -12,11 +12,11 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Status
-from applications.terms import Progress, may_have_paid, papers_stage_at_admission
+from applications.terms import Progress, amount_to_ask, may_have_paid, papers_stage_at_admission
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.money import ZERO
+from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.words import Words
@@ -84,6 +84,7 @@ def admit(
     # These must be asked while a returning member is still stored as a former one.
     first_fees = first_fees_of(application, member, fee_class)
     is_money_expected = may_have_paid(application)
+    entry_fee = Progress(application).asked_amount or amount_to_ask(application)
     if member.pk:
         _record_readmission(member.pk, joined_on, by)
     with alerting_on_self_granted_access(by):
@@ -96,8 +97,10 @@ def admit(
     if paid:
         _record_payment(first_fees, paid, paid_on or timezone.localdate(), by)
     elif paid is None and is_money_expected:
-        task = gettext_lazy("Before you send a payment notice, check whether %(name)s has paid the entry fee.")
-        add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
+        task = gettext_lazy(
+            "Before you send a payment notice, check whether %(name)s has paid the entry fee of %(amount)s."
+        )
+        add_task(member, task, {"name": member, "amount": euros(entry_fee)}, DeskArea.FEES, DeskArea.MEMBERS)
     if first_fees.is_class_guessed:
         task = gettext_lazy("Before you send a payment notice, choose the class of %(name)s and check its fee.")
         add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)

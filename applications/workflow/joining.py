@@ -28,6 +28,7 @@ from applications.workflow.transitions import (
 )
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.money import euros
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea
@@ -376,10 +377,12 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
 def end_without_admission(application: Application, status: Status, **values: object) -> None:
     """Save the final `status` and the field `values`. If the applicant was asked to pay, the staff get a task."""
     set_status(application, status, answer_by=None, **values)
-    if Progress(application).asked_amount:
+    if amount := Progress(application).asked_amount:
         # The words must stay true if the application is reopened, or the organisation joins in another way.
-        task = _("Check the bank for an entry fee from %(name)s. Return it if the organisation does not join.")
-        add_task(application, task, {"name": application}, DeskArea.APPLICATIONS, DeskArea.FEES)
+        task = _("Check the bank for an entry fee of %(amount)s from %(name)s. Return it if they do not join.")
+        add_task(
+            application, task, {"amount": euros(amount), "name": application}, DeskArea.APPLICATIONS, DeskArea.FEES
+        )
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:

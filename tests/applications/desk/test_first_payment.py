@@ -269,6 +269,7 @@ def test_staff_without_fees_record_no_money_and_leave_a_task(application, coordi
     take(colleague, application, "admit", **ARRIVED)
     assert not Payment.objects.exists()
     assert Task.objects.get().assignee == coordinator
+    assert "300" in Task.objects.get().text
 
 
 def test_the_verbs_let_only_staff_of_fees_change_money(application, credit):
