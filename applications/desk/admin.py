@@ -17,6 +17,7 @@ from applications.desk.overview import overview_context, status_badge, vote_coun
 from applications.desk.steps import STEPS
 from applications.desk.steps.entering import EnterApplication
 from applications.desk.steps.meetings import AddMinutes, RecordMeeting
+from applications.desk.steps.questions import RemoveRecordedFiles
 from applications.models import Application, Meeting, Status
 from applications.models.application import ApplicationQuerySet
 from applications.submitted_copy import revision_pdf_response
@@ -107,6 +108,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
             self.page("meeting/", self.meeting_view, "meeting"),
             self.page("<int:pk>/pdf/", self.pdf_view, "pdf"),
             self.page("<int:pk>/minutes/", partial(self.step_view, step=AddMinutes), "minutes"),
+            self.page("<int:pk>/remove_files/", partial(self.step_view, step=RemoveRecordedFiles), "remove_files"),
         ]
         for verb_name, step in STEPS.items():
             urls.append(self.page(f"<int:pk>/{verb_name}/", partial(self.step_view, step=step), verb_name))

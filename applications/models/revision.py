@@ -11,7 +11,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
 from applications.models.answers import ANSWERS, QUOTATION_FIELDS, SECTION_FIELDS, Readers, Section
-from applications.models.application import Application
+from applications.models.application import Application, Attachment
 from applications.models.own_questions import OwnAnswersField, load_answers
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import (
@@ -47,16 +47,22 @@ class RevisionQuerySet(models.QuerySet["Revision"]):
         """Remove the contact person's data from these revisions and leave the other answers unchanged."""
         self.update(answers=Func(F("answers"), template=WITHOUT_CONTACT % "%(expressions)s"))
 
+    def forget_file(self, file: Attachment) -> None:
+        entry = file.name_with_time
+        for revision in self.filter(files__contains=[entry]):
+            # Photographs from a phone can have one name and one minute, so only one entry goes.
+            revision.files.remove(entry)
+            revision.save(update_fields=["files"])
+
 
 class Revision(models.Model):
-    """A snapshot of an application as it was submitted. The only later change is erasing the contact person."""
+    """A snapshot of an application as it was submitted. Later it can only lose its contact person or a file's name."""
 
     application = models.ForeignKey(Application, models.CASCADE, related_name="revisions")
     number = models.PositiveSmallIntegerField(_("number"))
     submitted_at = models.DateTimeField(_("submitted"), default=timezone.now)
     answers = AnswersField(_("what was filled in"))
     own_answers = OwnAnswersField(_("The cluster’s questions"), default=list, db_default=[])
-    # Each entry has the file name and the upload time, because a replacement file often has the same name.
     files = ArrayField(LineField(max_length=220), verbose_name=_("attachments"), default=list)
     question = LongTextField(_("what was asked"), max_length=5000, blank=True)
     section = models.CharField(
@@ -83,8 +89,9 @@ class Revision(models.Model):
                 name="kept_as_submitted",
                 operation=pgtrigger.Update,
                 condition=pgtrigger.Condition(
-                    f"(ROW(to_jsonb(OLD) - 'answers', {WITHOUT_CONTACT % 'OLD.answers'}) IS DISTINCT FROM "
-                    f"ROW(to_jsonb(NEW) - 'answers', {WITHOUT_CONTACT % 'NEW.answers'}))"
+                    f"(ROW(to_jsonb(OLD) - 'answers' - 'files', {WITHOUT_CONTACT % 'OLD.answers'}) IS DISTINCT FROM "
+                    f"ROW(to_jsonb(NEW) - 'answers' - 'files', {WITHOUT_CONTACT % 'NEW.answers'}) "
+                    "OR NOT NEW.files <@ OLD.files)"
                 ),
             )
         ]
@@ -120,10 +127,7 @@ class Revision(models.Model):
             number=peek_next_number(cls, application=application),
             answers=snapshot_field_values(application, names),
             own_answers=application.own_answers,
-            files=[
-                f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
-                for file in application.submitted_files
-            ],
+            files=[file.name_with_time for file in application.submitted_files],
             **clarification,
         )
 

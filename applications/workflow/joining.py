@@ -287,7 +287,7 @@ def record_answer(
 ) -> Application:
     """Submit the application again with an answer and `documents` that the applicant sent outside the portal."""
     for file in documents:
-        Attachment(application=application).keep(*file)
+        Attachment(application=application, is_recorded=True).keep(*file)
     _save_answer_and_resubmit(application, answer)
     return application
 

@@ -1,21 +1,23 @@
-"""Steps for asking the applicant a question and recording the answer."""
+"""Steps for asking the applicant a question, recording the answer, and removing a file that was recorded wrongly."""
 
 from datetime import timedelta
 from typing import Any, cast
 
 from django import forms
 from django.conf import settings
+from django.db.models import QuerySet
 from django.utils import timezone
+from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import ngettext
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
-from applications.models import Application, Status
+from applications.models import Application, Attachment, Status
 from applications.workflow import joining
 from cluster_portal.base.uploads.attachments import CheckedFile
-from cluster_portal.base.uploads.documents import DocumentsField
-from cluster_portal.desk.steps import Preview
+from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
+from cluster_portal.desk.steps import Preview, Step
+from members.models import User
 
 
 class RequestInformation(ApplicationStep):
@@ -91,9 +93,7 @@ class RecordAnswer(ApplicationStep):
     )
     documents = DocumentsField(
         label=_("Files that the applicant sent"),
-        help_text=_(
-            "The applicant and those who decide can open them. Check them, because you cannot remove them later."
-        ),
+        help_text=_("The applicant and those who decide can open them."),
         required=False,
     )
     documents.widget.attrs["data-too-much"] = _(
@@ -112,3 +112,38 @@ class RecordAnswer(ApplicationStep):
 
     def preview(self) -> Preview:
         return Preview([_("The status becomes “%(status)s” again.") % {"status": Status.SUBMITTED.label}])
+
+
+class RemoveRecordedFiles(Step[Application]):
+    """Remove files that came with a recorded answer, in any status. The applicant's own files are not offered."""
+
+    title = _("Remove files")
+    log_message = gettext_noop("Files that were attached by mistake were removed")
+    is_final = True
+
+    removed = RemovedFilesField(label=_("Files that you attached with an answer"))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        cast(RemovedFilesField, self.fields["removed"]).choices = self.record.recorded_files.values_list("pk", "name")
+
+    @classmethod
+    def obstacle(cls, record: Application) -> str:
+        if record.recorded_files.exists():
+            return ""
+        return gettext("The application has no file that you attached with an answer.")
+
+    def clean_removed(self) -> QuerySet[Attachment]:
+        files = self.record.recorded_files.filter(pk__in=self.cleaned_data["removed"])
+        if not files:
+            raise forms.ValidationError(gettext("Choose a file."))
+        return files
+
+    def preview(self) -> Preview:
+        return Preview([_("The files that you tick are deleted from the application. Nobody gets an email.")])
+
+    def take(self, by: User) -> str:
+        for file in self.cleaned_data["removed"]:
+            self.record.revisions.all().forget_file(file)
+            file.delete()
+        return gettext("The files are removed.")

@@ -48,7 +48,7 @@ def test_what_was_submitted_stays_as_it_was(clarified):
     changes: list[dict[str, Any]] = [
         {"answer": "Kita."},
         {"answers": {**second.answers, "name": "Kita"}},
-        {"files": []},
+        {"files": ["Kitas.pdf"]},
     ]
     for change in changes:
         with pytest.raises(DatabaseError), transaction.atomic():
