@@ -10,7 +10,7 @@ The verbs are in `workflow/`:
 - `admission.py` admits the applicant, and `closing.py` rejects or closes the application.
 
 `counting.py` works out a ballot's result, and `ballot/` has the voter's pages. `terms.py` says how far an approved
-applicant is.
+applicant is. `double_roles.py` says from which voters a result is hidden, because they act for the applicant.
 
 A written vote uses the same files, which ask `procedures.py` what differs. In `questions/`:
 

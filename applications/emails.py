@@ -4,6 +4,7 @@ Their texts are in `templates/applications/emails/` and their placeholders in `m
 transaction that causes it, usually by a verb of `workflow/`.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any
@@ -14,6 +15,7 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
+from applications.double_roles import people_barred_from_result
 from applications.models import Application, Colleague, DecisionRule, Meeting
 from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
@@ -34,8 +36,9 @@ from members.people.represented import listed_access_addresses
 from news.mail.audiences import reader_roles
 from news.models import Post
 
+CALLS_WITH_REASON = ("voting_extended", "voting_reopened")
 # Unsent emails of these kinds are cancelled when the ballot, question or result that they describe changes.
-CALLS_TO_VOTE = ("please_vote", "ballot_reminder", "voting_extended", "voting_reopened", "vote_recorded")
+CALLS_TO_VOTE = ("please_vote", "ballot_reminder", *CALLS_WITH_REASON, "vote_recorded")
 QUESTIONS = ("information_requested", "answer_reminder", "terms", "terms_reminder")
 RESULTS = ("voting_closed", "ballot_result")
 # These are the roles that justify an email to the staff, and one to the founders' voters.
@@ -122,14 +125,25 @@ def email_vote_links(
 
     A vote invalidates all links created before it. When emailing right after a vote, pass its time as `after`, so that
     the new links count as created later.
+
+    A voter who acts for the applicant is not told that the ballot ends early, nor why it was extended or reopened.
     """
     ballot = application.ballot
     roles = voting_representatives(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
-    called = []
+    barred = people_barred_from_result(application)
+    called = defaultdict(list)
     for role in roles:
+        name = mail
+        ends_at = ballot.ends_at
+        if role.user in barred:
+            ends_at = ballot.closes_at
+            if mail in CALLS_WITH_REASON:
+                name = "please_vote"
         vote_link = VoteLink.make(ballot, role.member, role.user, after=after)
-        called.append(recipient_for_user(role.user, founder=role.member, vote_link=vote_link))
-    queue_application_email(application, mail, called, {"ballot": ballot, **about}, roles=VOTERS, confidential=True)
+        called[name].append(recipient_for_user(role.user, founder=role.member, vote_link=vote_link, ends_at=ends_at))
+    context = {"ballot": ballot, **about}
+    for name, recipients in called.items():
+        queue_application_email(application, name, recipients, context, roles=VOTERS, confidential=True)
 
 
 def notify_of_rule_change(rule: DecisionRule, by: User, *, changes_body: bool) -> None:
@@ -142,12 +156,12 @@ def notify_of_rule_change(rule: DecisionRule, by: User, *, changes_body: bool) -
     )
 
 
-def notify_of_meeting(meeting: Meeting, mail: str, by: User, **about: object) -> None:
-    """Queue the email named `mail` to all founders' voters. `by` has changed the record of the meeting."""
+def notify_of_meeting(meeting: Meeting, mail: str, by: User, decided: list[Application]) -> None:
+    """Queue the email named `mail` to the founders' voters. `by` has changed the meeting's record of `decided`."""
     queue_notification(
         f"applications/emails/{mail}",
-        voter_recipients(Member.objects.founders()),
-        {"meeting": meeting, "by": by, **about},
+        result_recipients(Member.objects.founders(), decided),
+        {"meeting": meeting, "by": by, "decided": decided, "application": decided[0]},
         topic=meeting.topic,
         series=meeting.topic,
     )
@@ -260,3 +274,19 @@ def voting_representatives(founders: Iterable[Member]) -> QuerySet[Representativ
 def voter_recipients(founders: Iterable[Member]) -> list[Recipient]:
     """Return the active users who vote for these founders, as email recipients."""
     return [recipient_for_user(role.user) for role in voting_representatives(founders)]
+
+
+def result_recipients(founders: Iterable[Member], decided: list[Application]) -> list[Recipient]:
+    """Return the founders' voters who may learn what was decided on any of these applications.
+
+    A voter who acts for one of the applicants gets the others as their own `decided`.
+    """
+    barred = {application: people_barred_from_result(application) for application in decided}
+    recipients = []
+    for role in voting_representatives(founders):
+        readable = [application for application in decided if role.user not in barred[application]]
+        if readable == decided:
+            recipients.append(recipient_for_user(role.user))
+        elif readable:
+            recipients.append(recipient_for_user(role.user, decided=readable))
+    return recipients

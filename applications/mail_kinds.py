@@ -109,7 +109,8 @@ def _describe_what_was_withdrawn(context: Context) -> str:
 
 
 def ballot_end_time(context: Context) -> str:
-    ends_at = timezone.localtime(context["ballot"].ends_at)
+    """Return when the vote ends, as far as the recipient may know it."""
+    ends_at = timezone.localtime(context["ends_at"])
     return formats.date_format(ends_at, pgettext("date format", "j F Y, H:i"))
 
 
@@ -363,7 +364,7 @@ MY_ORGANISATION = link_placeholder(
     view_path_getter("edit-organisation", "member.slug"),
 )
 POST = link_placeholder("post", _("link: the news post"), context_value_getter("post.get_absolute_url"))
-CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ballot.ends_at"), ABOUT, VOTE, BALLOT)
+CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ends_at"), ABOUT, VOTE, BALLOT)
 
 
 def end_of_voting(context: Context) -> datetime:

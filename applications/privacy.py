@@ -6,6 +6,7 @@ from django.db.models.functions import Cast
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from applications.double_roles import applications_with_hidden_result
 from applications.models import (
     Application,
     ApplicationHistory,
@@ -72,7 +73,8 @@ def _minutes_naming_user_filter(user: User) -> Q:
     # The course of a ballot also names people who were appointed during it, and those who appointed them.
     in_course = Q(content__course__contains=[{"account": user.pk}])
     in_course |= Q(content__course__contains=[{"appointed_by": {"account": user.pk}}])
-    return on_application | Q(question__ballot__in=votes.values("ballot")) | in_course
+    is_named = on_application | Q(question__ballot__in=votes.values("ballot")) | in_course
+    return is_named & ~Q(application__in=applications_with_hidden_result(user))
 
 
 def _questions_and_answers_filter(user: User) -> Q:

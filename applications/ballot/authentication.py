@@ -11,7 +11,7 @@ from django.utils.translation import gettext
 
 from applications.ballot.paper import BallotPaper, posted_free_text
 from applications.exceptions import VotingClosed
-from applications.models import Application, Ballot
+from applications.models import Application, Ballot, Status
 from applications.permissions import may_see_ballot
 from applications.questions.refusals import refuse_ended_link, refuse_former_voter
 from applications.vote_links import VoteLink
@@ -62,9 +62,12 @@ def authenticate_by_log_in(view: View) -> View:
     def checked(request: HttpRequest, founder: Member, pk: int) -> HttpResponseBase:
         """Call the view with the voter's `BallotPaper` for application `pk`, or raise Http404."""
         application = get_object_or_404(Application.objects.select_related("ballot__rule", "municipality"), pk=pk)
-        if not may_see_ballot(request.user, application):
-            raise Http404
-        return view(request, BallotPaper(application, logged_in_user_or_403(request), founder))
+        if may_see_ballot(request.user, application):
+            return view(request, BallotPaper(application, logged_in_user_or_403(request), founder))
+        if application.status == Status.WITHDRAWN and founder.ballots.filter(application=application).exists():
+            why = gettext("The applicant has withdrawn the application.")
+            return _render_refusal_page(request, why, status=404, application=application, is_closed=True)
+        raise Http404
 
     return checked
 
@@ -122,9 +125,14 @@ def _refuse_ended_application_link(request: HttpRequest, paper: BallotPaper, lin
     application = paper.subject
     if not paper.is_open:
         why = gettext("Voting on this application has closed.")
-        if request.method == "POST" and paper.own_vote is None:
+        if application.status == Status.WITHDRAWN:
+            why = gettext("The applicant has withdrawn the application.")
+        elif request.method == "POST" and paper.own_vote is None:
             why = VotingClosed().message
-        return _render_refusal_page(request, why, application=application, is_closed=True)
+        result = {}
+        if application.ballot.closed_at and not paper.hides_result:
+            result = {"ballot": application.ballot, "tally": application.ballot.tally()}
+        return _render_refusal_page(request, why, application=application, is_closed=True, **result)
     if link.is_spent(application.ballot):
         has_no_vote = paper.founder in application.ballot.missing
         if has_no_vote:
@@ -136,18 +144,8 @@ def _refuse_ended_application_link(request: HttpRequest, paper: BallotPaper, lin
 
 
 def _render_refusal_page(request: HttpRequest, why: str, *, status: int = 410, **context: Any) -> HttpResponse:
-    """Render the page that says `why` the user cannot vote and shows any text the user typed.
-
-    If `context` has an application whose ballot has closed, the page also shows the result.
-    """
-    application = context.get("application")
-    ballot = None
-    if application:
-        ballot = Ballot.objects.filter(application=application).exclude(closed_at=None).first()
-    tally = None
-    if ballot:
-        tally = ballot.tally()
-    context |= {"why": why, "typed": posted_free_text(request), "ballot": ballot, "tally": tally}
+    """Render the page that says `why` the user cannot vote and shows any text the user typed."""
+    context |= {"why": why, "typed": posted_free_text(request)}
     response = render(request, "applications/ballot/link_ended.html", context, status=status)
     response["X-Robots-Tag"] = "noindex"
     return response

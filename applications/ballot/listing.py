@@ -5,6 +5,7 @@ from django.db.models import Exists, OuterRef
 from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import render
 
+from applications.double_roles import applications_with_hidden_result
 from applications.models import Application, Minutes, Question, Status
 from applications.permissions import readable_for_meetings
 from applications.questions.own_votes import OPEN_FIRST, awaited_votes, own_stands
@@ -42,13 +43,16 @@ def ballot_list(request: HttpRequest) -> HttpResponseBase:
 def _applications_context(request: HttpRequest, founder: Member) -> dict[str, object]:
     """Return the applications for meetings, and the founder's ballots: waiting, voted on but open, and finished."""
     has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
-    ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
+    hides_result = Exists(applications_with_hidden_result(request.user).filter(pk=OuterRef("pk")))
+    ours = Application.objects.filter(ballot__entitled=founder).with_ballot()
+    ours = ours.annotate(has_minutes=has_minutes, hides_result=hides_result)
     applications = ours.order_by("-ballot__closed_at", "-updated_at", "-pk")
     under_way = [application for application in applications if application.status == Status.VOTING]
     under_way.sort(key=lambda application: (application.ballot.closes_at, application.pk))
     past = [application for application in applications if application.status != Status.VOTING]
     votes = [(application, application.ballot.stand_of(founder)) for application in under_way]
-    readable = readable_for_meetings().select_related("meeting").order_by("-decided_at", "submitted_at")
+    readable = readable_for_meetings().filter(~hides_result)
+    readable = readable.select_related("meeting").order_by("-decided_at", "submitted_at")
     return {
         "founder": founder,
         "before_meeting": [application for application in readable if not application.meeting],

@@ -8,9 +8,11 @@ from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.functional import cached_property
 from django.utils.translation import gettext
 
 from applications.ballot.forms import BallotForm, ObjectionForm
+from applications.double_roles import is_result_hidden
 from applications.exceptions import Refused
 from applications.models import Application, Ballot, Question, Status, Subject, Vote
 from applications.models.ballot import FoundersVote
@@ -78,6 +80,11 @@ class BallotPaper:
     @property
     def is_open(self) -> bool:
         return self.subject.status == Status.VOTING and not self.subject.ballot.is_over
+
+    @cached_property
+    def hides_result(self) -> bool:
+        """Whether the voter acts for the applicant, and so may see only their own founder's vote."""
+        return isinstance(self.subject, Application) and is_result_hidden(self.person, self.subject)
 
     def build_context(self, request: HttpRequest, mine: FoundersVote, *, has_forms: bool) -> dict[str, object]:
         """Return the template variables of the forms. `mine` is the founder's stand, as the page shows it."""

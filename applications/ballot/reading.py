@@ -6,6 +6,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
 from applications.ballot.past import describe_past
+from applications.double_roles import describe_double_roles, is_result_hidden
 from applications.models import Application, MeetingScan
 from applications.models.answers import Readers
 from applications.models.revision import answered_questions
@@ -20,7 +21,7 @@ def reading_context(application: Application) -> dict[str, object]:
     in_heading = ("name", "summary_lt", "summary_en")
     return {
         "application": application,
-        "past": describe_past(application),
+        "notices": [*describe_double_roles(application), *describe_past(application)],
         "clarifications": answered_questions(application, Readers.VOTERS),
         "answers": present_answers(application, Readers.VOTERS, without=in_heading).values(),
     }
@@ -33,6 +34,8 @@ def read_application(request: HttpRequest, pk: int) -> HttpResponseBase:
     if not may_read_for_meetings(request.user):
         raise PermissionDenied
     application = get_object_or_404(Application, pk=pk, submitted_at__isnull=False)
+    if is_result_hidden(request.user, application):
+        return redirect(application)
     if not readable_for_meetings().contains(application):
         # The link in an agenda keeps working if the application is put to the vote after all.
         if may_see_ballot(request.user, application):

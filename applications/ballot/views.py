@@ -63,7 +63,7 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
             messages.success(request, _vote_success_message(choice))
             closed = Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first()
             # Several decisions have no one outcome, and the next page gives their results.
-            if closed and not decisions:
+            if closed and not decisions and not paper.hides_result:
                 messages.info(
                     request, gettext("Voting has closed: %(outcome)s.") % {"outcome": closed.outcome_in_words}
                 )
@@ -211,7 +211,6 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
         "recusal_form": RecusalForm(),
         "is_open": paper.is_open,
         "waits_until": waits,
-        "tally": ballot.tally(),
         "rule_words": ballot.rule.in_words(len(stands)),
         "shown": None,
         "comments_shown": ballot.rule.comments_shown,
@@ -219,12 +218,14 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
         "minutes": None,
         **paper.build_context(request, mine, has_forms=has_forms),
     }
-    if context["has_voted"] or not paper.is_open:
-        context["shown"] = stands
     if application.status != Status.WITHDRAWN:
         context |= reading_context(application)
-    if not paper.link:
-        context["minutes"] = application.minutes.listed()
+    if not paper.hides_result:
+        context |= {"tally": ballot.tally(), "reason": ballot.reason, "meeting": application.meeting}
+        if context["has_voted"] or not paper.is_open:
+            context["shown"] = stands
+        if not paper.link:
+            context["minutes"] = application.minutes.listed()
     return render(request, "applications/ballot/detail.html", context, status=status)
 
 
@@ -248,6 +249,8 @@ def serve_vote_scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
 @authenticate_by_vote_link
 def serve_vote_scan_by_link(request: HttpRequest, paper: BallotPaper, scan_pk: int) -> HttpResponseBase:
     """Serve the scanned document of the founder's recorded vote to a voter who came by an emailed link."""
+    if paper.hides_result:
+        raise Http404
     votes = Vote.objects.filter(founder=paper.founder, ballot=paper.subject.ballot)
     return attachment_response(request, get_object_or_404(Scan, pk=scan_pk, votes__in=votes))
 

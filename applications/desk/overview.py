@@ -12,6 +12,7 @@ from applications.counting import Tally
 from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
 from applications.desk.waiting_voters import describe_waiting_voters
+from applications.double_roles import describe_double_roles
 from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
 from applications.permissions import BEFORE_MEETING
@@ -47,6 +48,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "agenda_url": _agenda_url(application),
         "progress": Progress(application),
         "stages": describe_stages(application),
+        "double_roles": describe_double_roles(application) if application.is_open else [],
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),
         "alike": applicant_checks.find_similar_records(application),

@@ -76,7 +76,7 @@ def record_meeting(
             decided.append(record_decision(application, by, meeting, outcome))
         except Refused as refusal:
             raise Refused(f"{application}: {refusal.message}") from refusal
-    emails.notify_of_meeting(meeting, "meeting_recorded", by, decided=decided)
+    emails.notify_of_meeting(meeting, "meeting_recorded", by, decided)
     return meeting
 
 
@@ -107,7 +107,7 @@ def record_decision(application: Application, by: User, meeting: Meeting, outcom
 )
 def take_back_record(application: Application, by: User) -> Application:
     """Return the application to where it stood before the meeting, and email the voters."""
-    emails.notify_of_meeting(require_not_none(application.meeting), "record_taken_back", by, application=application)
+    emails.notify_of_meeting(require_not_none(application.meeting), "record_taken_back", by, [application])
     without_terms = cancel_terms(application)
     save_fields(application, status=application.status_before_decision, meeting=None, decided_at=None, **without_terms)
     return application

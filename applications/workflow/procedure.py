@@ -104,9 +104,10 @@ class AdmissionProcedure(Procedure):
             staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
         else:
             staff_email, voters_email = EMAILS_BY_OUTCOME[ballot.outcome]
+        voters = emails.result_recipients(ballot.entitled.all(), [application])
         for kind, email_name, recipients, roles in (
             ("voting_closed", staff_email, emails.staff_recipients(), emails.STAFF),
-            ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all()), emails.VOTERS),
+            ("ballot_result", voters_email, voters, emails.VOTERS),
         ):
             key = f"{application.topic}:{kind}:{minutes.number}"
             emails.queue_application_email(

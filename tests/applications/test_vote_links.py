@@ -10,7 +10,7 @@ from django.utils import timezone
 from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
 from applications.models import Application, Status
 from applications.vote_links import VoteLink, signer
-from applications.workflow import balloting, voting
+from applications.workflow import balloting, joining, voting
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
@@ -407,3 +407,13 @@ def test_a_link_in_an_earlier_mailbox_needs_a_log_in(link, founders, client, mom
     assert client.get(link.path, follow=True).status_code == 410
     client.force_login(voter)
     assert client.get(link.path, follow=True).status_code == 200
+
+
+def test_the_link_and_the_page_of_a_withdrawn_application_say_so(client, application, link, founders):
+    joining.withdraw(application, application.applicant)
+    by_link = client.get(link.path, follow=True)
+    client.force_login(founders[0].voter)
+    by_log_in = client.post(f"/balsavimai/{application.pk}/", {"choice": "for", "comment": "Ilgas komentaras"})
+    assert "Pareiškėjas prašymą atsiėmė." in by_link.text
+    assert "Pareiškėjas prašymą atsiėmė." in by_log_in.text
+    assert "Ilgas komentaras" in by_log_in.text

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
+from applications.double_roles import describe_double_roles
 from applications.models import Ballot, DecisionRule, Status
 from applications.models.rule import describe_quorum_and_majority
 from applications.terms import Progress
@@ -72,6 +73,7 @@ class OpenVoting(StepForVoters):
         return Preview(
             [
                 _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
+                *describe_double_roles(self.record),
                 *self.describe_founders_without_voter(founders),
                 *describe_waiting_voters(founders),
                 *describe_quorum_and_majority(rule, len(founders)),
@@ -159,12 +161,13 @@ class CloseVoting(ApplicationStep):
     def preview(self) -> Preview:
         ballot = self.record.ballot
         outcome = Ballot.Outcome(ballot.tally(settled=True).if_closed_now)
+        voters = emails.result_recipients(ballot.entitled.all(), [self.record])
         return Preview(
             [
                 _("The votes are counted now: %(outcome)s.") % {"outcome": outcome.label},
                 _("The minutes will be issued; founders will no longer be able to vote or object."),
             ],
-            deduplicate_recipients([*emails.staff_recipients(), *emails.voter_recipients(ballot.entitled.all())]),
+            deduplicate_recipients([*emails.staff_recipients(), *voters]),
         )
 
 

@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field
+from applications.double_roles import describe_double_roles
 from applications.models import Application, ApplicationHistory, Meeting, Status
 from applications.terms import Progress
 from applications.workflow import meetings
@@ -86,7 +87,12 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
         for application in Application.objects.filter(is_listed, submitted_at__isnull=False).order_by("submitted_at"):
             name = f"outcome_{application.pk}"
             self.fields[name] = forms.ChoiceField(
-                label=str(application), choices=OUTCOMES, initial="", required=False, widget=forms.RadioSelect
+                label=str(application),
+                help_text=" ".join(describe_double_roles(application)),
+                choices=OUTCOMES,
+                initial="",
+                required=False,
+                widget=forms.RadioSelect,
             )
             obstacle = WAITING_ELSEWHERE.get(application.status) or meetings.record_decision.refusal(application)
             self.agenda.append(AgendaItem(application, self[name], str(obstacle or "")))
@@ -145,7 +151,7 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
         sentences.append(
             gettext("Applicants get no email yet. They see an approval at once, and a rejection only when you send it.")
         )
-        return Preview(sentences, emails.voter_recipients(Member.objects.founders()))
+        return Preview(sentences, emails.result_recipients(Member.objects.founders(), list(self.outcomes)))
 
     def take(self, by: User) -> str:
         data = self.cleaned_data
@@ -211,4 +217,4 @@ class TakeBackRecord(ApplicationStep):
             )
         elif self.record.status == Status.APPROVED:
             sentences.append(gettext("The applicant gets no email, but may have seen the approval on its page."))
-        return Preview(sentences, emails.voter_recipients(Member.objects.founders()))
+        return Preview(sentences, emails.result_recipients(Member.objects.founders(), [self.record]))

@@ -13,6 +13,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from applications.ballot.waiting import applications_awaiting_vote
+from applications.double_roles import is_result_hidden
 from applications.models import Ballot
 from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from cluster_portal.base.dates import day_in_words
@@ -99,7 +100,7 @@ def _pending_ballot_items(user: User) -> list[WaitingItem]:
         WaitingItem(
             icon="vote",
             title=_("Vote on an application: %(name)s") % {"name": application},
-            detail=_describe_ballot_deadline(application.ballot),
+            detail=_describe_ballot_deadline(application.ballot, user),
             url=reverse("ballots:detail", args=[application.pk]),
             action=_("Read and vote"),
         )
@@ -116,7 +117,7 @@ def _written_vote_items(user: User) -> list[WaitingItem]:
         WaitingItem(
             icon="vote",
             title=_("Vote on a question: %(title)s") % {"title": vote.question},
-            detail=vote.obstacle or _describe_ballot_deadline(vote.question.ballot),
+            detail=vote.obstacle or _describe_ballot_deadline(vote.question.ballot, user),
             url=vote.url,
             action=vote.action,
             member=vote.member,
@@ -125,9 +126,9 @@ def _written_vote_items(user: User) -> list[WaitingItem]:
     ]
 
 
-def _describe_ballot_deadline(ballot: Ballot) -> str:
+def _describe_ballot_deadline(ballot: Ballot, user: User) -> str:
     """Return the line that says until when members can vote, with the time of day if the ballot ends early."""
-    if ballot.ends_early:
+    if ballot.ends_early and ballot.application and not is_result_hidden(user, ballot.application):
         return _("Vote by %(day)s") % {"day": date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")}
     return _("Vote by %(day)s") % {"day": date_format(ballot.last_day)}
 
