@@ -28,7 +28,7 @@ class Incomplete(Refused):
 
     def __init__(self, missing: dict[str, str]) -> None:
         """Report an incomplete application. `missing` maps the names of empty required fields to error messages."""
-        super().__init__(_("The application is not complete yet. See what is missing below."))
+        super().__init__(" ".join([_("The applicant must first complete the application."), *missing.values()]))
         self.missing = missing
 
 

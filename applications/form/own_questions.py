@@ -10,11 +10,13 @@ from applications.form.documents import DocumentField
 from applications.form.forms import SectionForm
 from applications.models import Application, FormQuestion
 from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, load_answers, own_answers_of
-from cluster_portal.base.forms.editing import hash_field_values
+from cluster_portal.base.forms.editing import ShownStateField, copy_data_with_value, hash_field_values
 
 
 class OwnQuestionsForm(SectionForm):
     """The answers share one column, but each is guarded against a colleague's edit as if it had its own."""
+
+    wording = ShownStateField(label="", required=False)
 
     class Meta:
         model = Application
@@ -31,6 +33,16 @@ class OwnQuestionsForm(SectionForm):
         self.names = [name for name in self.answers if not isinstance(self.fields[name], DocumentField)]
         self.stored = self.values_in(self.instance)
         self.initial.update(self.stored, seen=json.dumps(hash_field_values(self.stored)))
+        self.initial["wording"] = "-".join(str(answer.question.wording_checksum) for answer in self.answers.values())
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse the answers once if their page showed other questions."""
+        cleaned = super().clean()
+        wording = self.initial["wording"]
+        if self.data.get("wording", wording) != wording:
+            self.data = copy_data_with_value(self.data, "wording", wording)
+            raise forms.ValidationError(_("The cluster has just changed its questions. Check your answers again."))
+        return cleaned
 
     def _build_field(self, answer: OwnAnswer) -> forms.Field:
         question = answer.question

@@ -9,7 +9,7 @@ from django.contrib import messages
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import Max
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.utils import timezone
@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_safe
 
 from applications import emails, submitted_copy
-from applications.exceptions import Refused, WrongStatus
+from applications.exceptions import Incomplete, Refused
 from applications.form.previews import render_page_preview
 from applications.form.sections import (
     missing_answers_with_urls,
@@ -38,6 +38,7 @@ from applications.terms import Progress, transfer_details
 from applications.workflow import joining
 from applications.workflow.terms import meet_terms
 from cluster_portal.base.forms import unsent
+from cluster_portal.base.forms.editing import OptimisticLockForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
@@ -126,8 +127,9 @@ SHOWN_AT_STAGE: dict[str, str] = {
 }
 
 
-class AnswerForm(Prompts, forms.Form):
+class AnswerForm(OptimisticLockForm):
     prompts = {"answer": _("Write your answer.")}
+    stale = _("The coordinator has changed the question, so your answer is not sent. Check it, and send it again.")
 
     answer = forms.CharField(
         label=_("Your answer"),
@@ -135,6 +137,10 @@ class AnswerForm(Prompts, forms.Form):
         max_length=5000,
         widget=forms.Textarea(attrs={"rows": 5}),
     )
+
+    def __init__(self, application: Application, data: QueryDict | None = None) -> None:
+        question = f"{application.question_section} {application.information_request}"
+        super().__init__(data, state=sha256(question.encode()).hexdigest())
 
 
 def application_list(request: HttpRequest) -> HttpResponse:
@@ -165,11 +171,11 @@ def application_status_view(
     rule = DecisionRule.current()
     # Restore an answer that the applicant had begun before leaving to edit a section.
     begun = unsent.recover_unsent_input(request, reverse("applications:answer", args=[application.pk]))
-    initial = {}
-    if begun:
-        initial["answer"] = begun.get("answer", "")
     progress = Progress(application)
-    empty_form = TermsForm(application) if progress.was_told else AnswerForm(initial=initial)
+    empty_form = TermsForm(application) if progress.was_told else AnswerForm(application)
+    if begun:
+        # This includes the question for which the answer was begun.
+        empty_form.initial.update(begun.dict())
     missing = []
     if application.is_editable:
         missing = missing_answers_with_urls(application)
@@ -285,19 +291,22 @@ def answer_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
     sent = request.POST if request.method == "POST" else typed_before
     if sent is None:
         return redirect(application)
-    form = AnswerForm(sent)
-    if request.method == "POST" and application.status == Status.INFORMATION_REQUESTED and form.is_valid():
-        try:
-            joining.resubmit(application, logged_in_user_or_403(request), form.cleaned_data["answer"])
-        except WrongStatus:
-            application.refresh_from_db()
-        except Refused as refusal:
-            messages.error(request, refusal.message)
-        else:
-            messages.success(
-                request, gettext("Your answer is sent. The coordinator will continue with the application.")
-            )
-            return redirect(application)
+    with transaction.atomic():
+        # The lock keeps the question from changing between the form's check and the answer.
+        application = Application.objects.select_for_update().get(pk=pk)
+        form = AnswerForm(application, sent)
+        if request.method == "POST" and application.status == Status.INFORMATION_REQUESTED and form.is_valid():
+            try:
+                joining.resubmit(application, logged_in_user_or_403(request), form.cleaned_data["answer"])
+            except Incomplete:
+                messages.error(request, gettext("The application is not complete yet. See what is missing below."))
+            except Refused as refusal:
+                messages.error(request, refusal.message)
+            else:
+                messages.success(
+                    request, gettext("Your answer is sent. The coordinator will continue with the application.")
+                )
+                return redirect(application)
     if application.status == Status.INFORMATION_REQUESTED:
         return application_status_view(request, pk, form)
     text = sent.get("answer", "").strip()

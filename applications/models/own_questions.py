@@ -56,9 +56,12 @@ class FormQuestion(models.Model):
     def field_name(self) -> str:
         """The key of the answer. A reworded statement gets a new one, because nobody has ticked those words."""
         if self.kind == self.Kind.TICK:
-            words = f"{self.label_lt} {self.label_en}"
-            return f"question_{self.pk}_{crc32(words.encode())}"
+            return f"question_{self.pk}_{self.wording_checksum}"
         return f"question_{self.pk}"
+
+    @property
+    def wording_checksum(self) -> int:
+        return crc32(f"{self.label_lt} {self.label_en}".encode())
 
     @property
     def choices(self) -> dict[str, str]:
@@ -77,6 +80,8 @@ class OwnAnswer(NamedTuple):
     question: FormQuestion
     value: str | bool = ""
     files: "Sequence[Attachment]" = ()
+    # In a draft, the question may have had other words when the answer was saved.
+    is_for_other_words: bool = False
 
     @property
     def text(self) -> str:
@@ -111,11 +116,13 @@ def own_answers_of(application: "Application") -> list[OwnAnswer]:
         attachments = list(application.attachments.all())
     answers = []
     for question in questions:
-        value = given.get(question.field_name, OwnAnswer(question)).value
+        saved = given.get(question.field_name, OwnAnswer(question))
+        value = saved.value
         files = [file for file in attachments if file.question_id == question.pk]
         if question.kind == FormQuestion.Kind.DOCUMENT and application.is_editable:
             value = ", ".join(file.name for file in files)
         elif question.kind == FormQuestion.Kind.CHOICE and value not in question.choices:
             value = ""
-        answers.append(OwnAnswer(question, value, files))
+        is_reworded = saved.question.wording_checksum != question.wording_checksum
+        answers.append(OwnAnswer(question, value, files, is_for_other_words=is_reworded and bool(value)))
     return answers

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from applications import emails, submitted_copy
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Attachment, Ballot, DecisionRule, Revision, Status
-from applications.models.own_questions import own_answers_of
+from applications.models.own_questions import OwnAnswer, own_answers_of
 from applications.terms import Progress
 from applications.workflow.admission import refuse_duplicate
 from applications.workflow.transitions import (
@@ -55,6 +55,7 @@ REGISTERED_ONLY_FIELDS = {"company_code", "legal_name", "municipality"}
 # An application that came as a letter needs only these, also when it is submitted again.
 REQUIRED_OF_LETTER = {"name", "kind", "contact_name", "contact_email"}
 CONFIRM = _("Please tick the confirmation.")
+NAME_SPEAKER = _("Enter who says the sentence for the announcement.")
 
 
 def excused_fields(application: Application) -> set[str]:
@@ -66,7 +67,7 @@ def excused_fields(application: Application) -> set[str]:
     return set()
 
 
-def missing_field_errors(application: Application) -> dict[str, str]:
+def missing_field_errors(application: Application, own_answers: list[OwnAnswer] | None = None) -> dict[str, str]:
     """Return an error message for each required field that is empty, by field name.
 
     The result is empty if the application can be submitted.
@@ -85,10 +86,15 @@ def missing_field_errors(application: Application) -> dict[str, str]:
         if name in values and not values[name]:
             missing[name] = str(prompt)
     if application.quotation and not application.quotation_speaker:
-        missing["quotation_speaker"] = gettext("Enter who says the sentence for the announcement.")
-    for answer in own_answers_of(application):
+        missing["quotation_speaker"] = str(NAME_SPEAKER)
+    if own_answers is None:
+        own_answers = own_answers_of(application)
+    for answer in own_answers:
         if answer.question.is_required and not answer.value:
             missing[answer.question.field_name] = gettext("Not answered: %(question)s") % {"question": answer.question}
+        elif answer.is_for_other_words:
+            message = gettext("The question has changed, so check your answer: %(question)s")
+            missing[answer.question.field_name] = message % {"question": answer.question}
     if not application.consented_at:
         missing["consent"] = str(CONFIRM)
     return missing
@@ -172,18 +178,17 @@ def _start_of_day(day: date) -> datetime:
 
 
 def _submit_and_send_receipt(application: Application, submitted_at: datetime, receipt: str) -> None:
-    _freeze_own_answers(application)
-    # From here on the frozen questions count, even if the coordinator changes one at this moment.
-    application.submitted_at = submitted_at
-    if missing := missing_field_errors(application):
+    answers = own_answers_of(application)
+    # The questions are read once, because the coordinator may change one at this moment.
+    if missing := missing_field_errors(application, answers):
         raise Incomplete(missing)
+    _freeze_own_answers(application, answers)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=submitted_at)
     send_receipt(Revision.keep(application), receipt)
 
 
-def _freeze_own_answers(application: Application) -> None:
+def _freeze_own_answers(application: Application, answers: list[OwnAnswer]) -> None:
     """Store the answers with their questions, and delete the documents for questions that were retired before."""
-    answers = own_answers_of(application)
     save_fields(application, own_answers=[answer.as_stored() for answer in answers])
     documents = application.attachments.filter(role=Attachment.Role.ANSWER)
     documents.exclude(question__in=[answer.question.pk for answer in answers]).delete()
@@ -301,7 +306,7 @@ def _save_answer_and_resubmit(application: Application, answer: str) -> None:
     if missing := missing_field_errors(application):
         raise Incomplete(missing)
     answer = require_non_blank_text(answer, gettext("Write your answer."))
-    _freeze_own_answers(application)
+    _freeze_own_answers(application, own_answers_of(application))
     set_status_unless_duplicate(application, Status.SUBMITTED, answer=answer, answer_by=None)
     Revision.keep(application)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)

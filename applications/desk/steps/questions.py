@@ -58,8 +58,9 @@ class RequestInformation(ApplicationStep):
         super().__init__(*args, **kwargs)
         sections = [("", _("The whole application")), *self.record.section_choices]
         cast(forms.ChoiceField, self.fields["section"]).choices = sections
-        self.initial.setdefault("question", self.record.information_request)
-        self.initial.setdefault("section", self.record.question_section)
+        if self.record.status == Status.INFORMATION_REQUESTED:
+            self.initial.setdefault("question", self.record.information_request)
+            self.initial.setdefault("section", self.record.question_section)
         self.initial.setdefault("answer_by", timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER))
 
     @classmethod

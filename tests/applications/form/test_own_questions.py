@@ -122,6 +122,31 @@ def test_a_draft_follows_the_questions_and_gains_no_answer_that_it_did_not_give(
     assert not draft.attachments.exists()
 
 
+def test_an_answer_to_a_reworded_question_is_kept_but_not_sent_until_it_is_saved_under_the_new_words(draft):
+    name = ask("text").field_name
+    save_section(draft, "questions", {name: "Taip"})
+    FormQuestion.objects.update(label_lt="Ar turite skolų?")
+    [(_url, message)] = submit(draft).context["missing"]
+    assert message == "Klausimas pakeistas, todėl patikrinkite atsakymą: Ar turite skolų?"
+    save_section(draft, "questions", {})
+    assert submit(draft).status_code == 302
+    assert values(draft) == ["Taip"]
+
+
+def test_a_page_with_the_earlier_words_of_a_question_shows_the_new_ones_and_keeps_the_text(draft):
+    name = ask("text").field_name
+    client = browser_of(draft.applicant)
+    path = f"/prasymai/{draft.pk}/questions/"
+    typed = filled_in(client.get(path), "seen") | {name: "Taip"}
+    FormQuestion.objects.update(label_lt="Ar turite skolų?")
+    assert client.post(path, typed | {"keep": "1"}).status_code == 409
+    page = client.post(path, typed)
+    assert values(draft) == [""]
+    assert "Ar turite skolų?" in page.text
+    client.post(path, filled_in(page, "seen"))
+    assert values(draft) == ["Taip"]
+
+
 def test_a_question_that_is_brought_back_finds_its_answer(draft, names):
     answer_all(draft, names)
     FormQuestion.objects.filter(kind="text").update(is_asked=False)
