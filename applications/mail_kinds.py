@@ -53,7 +53,7 @@ def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placehol
 def voting_link_placeholder(name: str, meaning: str | Promise, target: Getter) -> Placeholder:
     """Return the placeholder of a personal link that leads to a vote. Its emails warn against voting by a reply."""
     warning = _("A reply is not a vote, and it would pass your personal link on.")
-    return replace(link_placeholder(name, meaning, target, required=True), postscript=warning)
+    return replace(link_placeholder(name, meaning, target, required=True), postscript=warning, is_voting_link=True)
 
 
 def application_path(context: Context) -> str:

@@ -14,6 +14,6 @@ def choose_reply_address(opener_pk: int | None) -> str:
 
 
 def reply_address_of(question: Question) -> str:
-    """Return the address that now gets the replies to the question's emails."""
+    """Return the address that now gets objections, and the replies to those emails that have no voting link."""
     opening = question.history.filter(pgh_label="opened")
     return choose_reply_address(opening.values_list("pgh_context__metadata__user", flat=True).first())

@@ -40,6 +40,8 @@ class Placeholder:
     required: bool = False
     # A paragraph that ends every email in which the placeholder has a value, whatever its wording.
     postscript: str | Promise = ""
+    # An email with such a link has no reply address (see `OutgoingMail.reply_address`).
+    is_voting_link: bool = False
 
     @property
     def is_secret(self) -> bool:

@@ -86,8 +86,8 @@ class OpeningStep(Step[Question]):
                 "Members whose contact person is invited to become main representative and vote: %(invited)d."
             )
             sentences.append(sentence % values)
-        replies = gettext("Replies and objections go to %(address)s.") % {"address": self.reply_address}
-        return [*sentences, *describe_waiting(self.rights), replies]
+        objections = gettext("Objections go to %(address)s.") % {"address": self.reply_address}
+        return [*sentences, *describe_waiting(self.rights), objections]
 
     def describe_success(self) -> str:
         """Say that members are being notified only if any of them is."""

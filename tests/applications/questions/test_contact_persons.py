@@ -74,7 +74,7 @@ def test_replies_go_to_the_cluster_or_the_opener_or_other_staff(coordinator, cli
     opener = factories.person("zita@example.org", is_staff=True, is_superuser=True)
     question = opened(opener)
     email = emails(question, "please_vote").get()
-    assert email.content.reply_to == opener.email
+    assert opener.email in email.text
     assert f"mailto:{opener.email}" in client.get(link_in(email).path, follow=True).text
     assert opener.email in " ".join(AskAgain(None, question, opener, in_days(7)).preview().sentences)
     User.objects.filter(pk=opener.pk).update(is_active=False)

@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import override
 
 from applications.questions.emails import TEMPLATE_PREFIX
+from applications.questions.workflow import cancel_question
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.mime import message_bytes
@@ -159,7 +160,7 @@ def test_the_contact_persons_download_gains_nothing(desk, coordinator, applicant
 def test_no_email_asks_for_a_reply_without_having_a_reply_address(coordinator, founders, applicant, language):
     Identity.objects.update(contact_email="")
     member = questions.member_with_owner()
-    questions.opened(coordinator)
+    cancel_question(questions.opened(coordinator), coordinator, "Klaida")
     browser = Client()
     browser.force_login(applicant)
     browser.post(reverse("applications:ask", args=[factories.submitted(applicant).pk]), {"question": "Kada?"})
@@ -172,8 +173,8 @@ def test_no_email_asks_for_a_reply_without_having_a_reply_address(coordinator, f
     email_answer_to_call_author(answer, applicant, has_changed=True)
     answerable = {mail.content.template for mail in OutgoingMail.objects.all() if reply_to(mail)}
     # One function queues all emails about a written vote.
-    assert TEMPLATE_PREFIX + "please_vote" in answerable
-    answerable |= {name for name in KINDS if name.startswith(TEMPLATE_PREFIX)}
+    assert TEMPLATE_PREFIX + "voting_cancelled" in answerable
+    answerable |= {name for name in KINDS if name.startswith(TEMPLATE_PREFIX) and name not in WITH_VOTING_LINK}
 
     assert "members/emails/message" in kinds_asking_for_reply(language)
     assert kinds_asking_for_reply(language) - answerable == set()
@@ -198,6 +199,20 @@ def test_an_email_with_a_voting_link_asks_for_no_reply_and_says_that_it_is_no_vo
         assert NO_VOTE[language] in mail["html"]
 
 
+@pytest.mark.parametrize("template", WITH_VOTING_LINK)
+def test_an_email_with_a_voting_link_has_no_reply_address_even_if_it_was_queued_with_one(template):
+    Identity.objects.update(contact_email=CONTACT)
+    queue(reply_to=CONTACT, confidential=True)
+    Content.objects.update(template=template)
+    assert reply_to(OutgoingMail.objects.get()) is None
+
+
+def test_a_witness_who_gets_no_voting_link_can_reply():
+    queue(reply_to=CONTACT)
+    Content.objects.update(template=TEMPLATE_PREFIX + "vote_recorded")
+    assert reply_to(OutgoingMail.objects.get()) == CONTACT
+
+
 def test_a_reworded_call_to_vote_is_sent_with_the_warning(applicant, coordinator, founders):
     Wording.objects.create(template="applications/emails/please_vote", language="lt", subject="Tema", text="{vote}")
     factories.voting(applicant, coordinator)
@@ -210,4 +225,4 @@ def test_a_written_vote_names_the_address_for_objections(coordinator, founders, 
     questions.opened(coordinator)
     mail = OutgoingMail.objects.get(kind="please_vote", to=founders[0].voter.email)
     assert f"adresu {address} parašykite naują laišką" in mail.text
-    assert reply_to(mail) == address
+    assert reply_to(mail) is None
