@@ -62,7 +62,7 @@ RULES = {
 }
 
 # `manage.py forget` calls these functions to erase the email address of a person without an account from each app.
-FORGET_ADDRESS: list[Callable[[str], int]] = []
+FORGET_ADDRESS: list[Callable[[str], object]] = []
 
 
 def retention_days_by_rule() -> dict[str, int]:

@@ -17,11 +17,12 @@ from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members.models import Member, MemberInvitation, User
+from members.models import Member, MemberInvitation, Organisation, User
 from members.people import access
 from members.people.email_addresses import answers_by_old_address, current_and_past_addresses, users_with_address
 from members.people.named_fields import describe_contact_cleared
 from members.people.names import may_be_same_person
+from members.privacy.mentions import erase_mentions
 from members.privacy.table_types import (
     records_about_user_q,
     user_email_addresses,
@@ -67,16 +68,24 @@ def erase_outgoing_emails(user: User) -> None:
         outbox.anonymise_emails(mails, placeholder_email_address(user.pk))
 
 
+def _current_and_past_names(user: User) -> set[str]:
+    """Return the user's name, and those that the account had at the time of the log's entries about it."""
+    entries = LogEntry.objects.filter(records_about_user_q(user)).exclude(object_repr__contains="@")
+    return {user.get_full_name(), *entries.values_list("object_repr", flat=True)}
+
+
+def erase_from_emails_to_others(user: User) -> None:
+    erase_mentions(_current_and_past_names(user), current_and_past_addresses(user))
+
+
 def erase_from_log(user: User) -> None:
     """Replace the user's name and email address with a placeholder in the admin log.
 
     They can occur in `object_repr` and in the JSON of `change_message`.
     """
     placeholder = f"person-{user.pk}"
-    about_user = LogEntry.objects.filter(records_about_user_q(user))
-    # These entries have the name that the account had at their time.
-    names = {user.get_full_name(), *about_user.exclude(object_repr__contains="@").values_list("object_repr", flat=True)}
-    about_user.update(object_repr=placeholder)
+    names = _current_and_past_names(user)
+    LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
     # An entry about another account names its holder, who may be a namesake.
     about_others = Q(content_type=ContentType.objects.get_for_model(User)) & ~records_about_user_q(user)
     entries = LogEntry.objects.exclude(about_others & Q(object_repr__in=names))
@@ -111,6 +120,14 @@ def erase_from_member_contacts(user: User) -> None:
 
 def _members_with_public_email_of(user: User) -> QuerySet[Member]:
     return Member.objects.alias(public=Lower("email")).filter(public__in=current_and_past_addresses(user))
+
+
+def erase_contact_from_emails(address: str) -> None:
+    """Erase an address without an account from emails to others, with its names in members and applications."""
+    names: set[str] = set()
+    for model in Organisation.__subclasses__():
+        names.update(model._base_manager.filter(contact_email__iexact=address).values_list("contact_name", flat=True))
+    erase_mentions(names, {address.lower()})
 
 
 @transaction.atomic

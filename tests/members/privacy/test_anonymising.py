@@ -51,8 +51,7 @@ def test_a_contact_person_without_an_account_is_forgotten(coordinator):
     factories.submitted(factories.person(), contact_name=NAME, contact_email=ADDRESS)
     save_and_send_invitation(MemberInvitation(organisation=member, email=ADDRESS, role="owner"), coordinator)
     call_command("forget", ADDRESS, stdout=StringIO())
-    # Emails to other people may name the contact person.
-    assert named_in() <= {"mail_content"}
+    assert named_in() == set()
 
 
 def test_the_log_keeps_a_longer_address_and_one_that_passed_to_a_desk_colleague():

@@ -115,7 +115,7 @@ def test_an_editors_role_ends_with_the_erasure_and_the_main_representatives_hear
     assert editor.is_erased
     assert [role.user for role in alfa.representatives.all()] == [owner]
     notice = OutgoingMail.objects.get(to="ona@example.org").text
-    assert "Petras Petraitis (petras@example.org): nebeturi prieigos\n> Pakeitė coordinator@example.org." in notice
+    assert "[asmens duomenys ištrinti]: nebeturi prieigos\n> Pakeitė coordinator@example.org." in notice
     assert not OutgoingMail.objects.filter(to="petras@example.org").exists()
 
 
@@ -135,7 +135,7 @@ def test_only_a_members_last_main_representative_stays_until_there_is_another(cl
     assert User.objects.get(pk=owner.pk).is_erased
 
 
-def test_the_founders_hear_by_name_of_a_voter_whose_data_are_erased(client, coordinator, founders):
+def test_the_founders_hear_of_a_voter_whose_data_are_erased(client, coordinator, founders):
     voter = founders[0].voter
     assert (
         said_of_roles(client, coordinator, voter)
@@ -151,7 +151,7 @@ def test_the_founders_hear_by_name_of_a_voter_whose_data_are_erased(client, coor
     notices = OutgoingMail.objects.filter(key__contains=":voters_changed:")
     others = notices.exclude(to__endswith="anonymised.invalid")
     assert {mail.to for mail in others} == {founder.voter.email for founder in founders[1:]}
-    assert all("Nebebalsuoja: aedilis@example.org." in mail.text for mail in others)
+    assert all("Nebebalsuoja: [asmens duomenys ištrinti]." in mail.text for mail in others)
 
 
 def test_erasing_ends_the_request_and_its_last_email_is_forgotten(client, coordinator, applicant):
