@@ -73,7 +73,7 @@ def main() -> None:
         formatter_class=RawDescriptionHelpFormatter,
     )
     parser.add_argument("--host", required=True, type=str.lower, help="the portal's name in the internet")
-    parser.add_argument("--coordinator", required=True, metavar="ADDRESS", help="who sets the portal up")
+    parser.add_argument("--coordinator", required=True, metavar="ADDRESS", help="who sets up a portal without staff")
     parser.add_argument("--smtp-file", required=True, type=Path, metavar="FILE", help="the mail server: see below")
     start = parser.add_mutually_exclusive_group()
     start.add_argument(
@@ -90,8 +90,7 @@ def main() -> None:
 def install(options: Namespace) -> None:
     """Check this server and the options, and then install the portal with PostgreSQL, Redis and nginx.
 
-    What already exists is kept. Raise Refusal if a check or a step fails. At the end, print the coordinator's log-in
-    link and exit.
+    What already exists is kept. Raise Refusal if a check or a step fails. At the end, say who has access and exit.
     """
     must_be_root("deploy/install …")
     os.umask(0o022)
@@ -104,8 +103,9 @@ def install(options: Namespace) -> None:
     if options.cluster:
         checks.check_cluster_file(options.cluster)
     mail = checks.read_and_test_mail_settings(options.smtp_file, options.host)
+    starts_empty = options.new or (not options.cluster and ask_whether_cluster_is_new())
     with installation_lock():
-        if options.new or (not options.cluster and ask_whether_cluster_is_new()):
+        if starts_empty:
             remember_empty_start()
         install_packages(with_certbot=not options.self_signed)
         debian.turn_on_security_updates()
@@ -131,9 +131,11 @@ def install(options: Namespace) -> None:
 
 
 def ask_whether_cluster_is_new() -> bool:
-    """Ask which cluster is meant. Return False without asking in a script, or if that is settled."""
-    if not _was_typed_at_terminal() or STARTS_EMPTY.exists() or _has_cluster():
+    """Ask which cluster is meant. Return False without asking if that is settled. A script gets a Refusal."""
+    if STARTS_EMPTY.exists() or _has_cluster():
         return False
+    if not _was_typed_at_terminal():
+        raise Refusal("Nothing was changed. Say which cluster this portal is for: add --new or --cluster FILE.toml.")
     default = tomllib.loads(DEFAULT_CLUSTER.read_text(encoding="utf-8"))["identity"]["name_lt"]
     # The output may be going into a file.
     Path("/dev/tty").write_text(WHICH_CLUSTER.format(default=default), encoding="utf-8")
@@ -309,7 +311,7 @@ def request_certificate(host: str, coordinator: str, chain: Path, key: Path) -> 
 
 
 def _create_coordinator_and_exit(options: Namespace) -> None:
-    """End the installation: create the coordinator's account, print a one-time log-in link for it, and exit.
+    """End the installation: in a portal without staff, create the coordinator and print her log-in link. Then exit.
 
     First print the results of the health checks or, without systemd, the commands that start the portal.
     """
@@ -319,5 +321,6 @@ def _create_coordinator_and_exit(options: Namespace) -> None:
     else:
         subprocess.run(["portal", "doctor"])
     say("\nThe backups stay on this server until you follow “Keep copies off the server” in docs/operations.md.")
-    say(f"\nThe portal is at https://{options.host}/ ; {options.coordinator} sets it up here:")
-    sys.exit(subprocess.run(["portal", "create-coordinator", options.coordinator]).returncode)
+    say(f"\nThe portal is at https://{options.host}/")
+    # A later run often repeats the first command, whose coordinator may have handed over since.
+    sys.exit(subprocess.run(["portal", "create-coordinator", "--if-no-staff", options.coordinator]).returncode)

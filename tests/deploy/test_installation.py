@@ -40,11 +40,11 @@ def test_the_default_cluster_goes_only_into_an_empty_server_that_never_had_the_o
         ("{}", b"2\n", "New: False"),
         ("{}", b"\n", "answer 1 or 2"),
         ("{} 2>&1 | cat", b"1\n", "New: True"),
-        ("{} </dev/null", b"1\n", "New: False"),
-        ("sh -c '{}; true'", b"1\n", "New: False"),
+        ("{} </dev/null", b"1\n", "--new or --cluster"),
+        ("sh -c '{}; true'", b"1\n", "--new or --cluster"),
     ],
 )
-def test_a_person_at_a_terminal_must_choose_the_cluster_and_a_script_is_not_asked(line, keys, said):
+def test_a_person_at_a_terminal_must_choose_the_cluster_and_a_script_must_name_it(line, keys, said):
     command = line.format('"$PYTHON" -c "$ASKING"')
     keyboard, terminal = os.openpty()
     try:

@@ -10,6 +10,7 @@ from django.core.validators import validate_email
 from django.utils import timezone
 
 from cluster_portal.base.text.cleaning import clean_email_address
+from cluster_portal.desk.permissions import staff_with_access
 from cluster_portal.operations.command import ServerCommand
 from members.accounts.desk_access import grant_desk_access
 from members.accounts.one_time_link import LINK_LIFETIME_SECONDS, issue_log_in_url
@@ -27,9 +28,15 @@ class Command(ServerCommand):
         parser.add_argument(
             "--administrator", action="store_true", help="make this one an administrator too, as the first one is"
         )
+        parser.add_argument("--if-no-staff", action="store_true", help="change nothing if anybody works at the desk")
 
-    def handle(self, *args: Any, address: str, administrator: bool, **options: Any) -> None:
+    def handle(self, *args: Any, address: str, administrator: bool, if_no_staff: bool, **options: Any) -> None:
         """Give the account with this email address staff access, creating it if needed, and print a log-in link."""
+        if if_no_staff and (staff := staff_with_access()):
+            addresses = ", ".join(person.email for person in staff)
+            self.stdout.write(f"Nobody was given access, because the portal already has staff: {addresses}.")
+            self.stdout.write("For a one-time log-in link, run “portal create-coordinator ADDRESS” with one of these.")
+            return
         address = clean_email_address(address).lower()
         try:
             validate_email(address)

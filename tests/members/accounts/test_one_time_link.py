@@ -1,7 +1,7 @@
 """Tests of `manage.py create_coordinator` and its one-time link, which opens the desk without an email."""
 
 import re
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -48,6 +48,19 @@ def test_the_first_one_may_do_all_and_others_work_at_the_desk(applicant):
         (True, False, ["news"]),  # The existing desk areas are unchanged.
         (True, True, everything),
     ]
+
+
+@pytest.mark.parametrize(
+    ("successor", "gets_access"),
+    [({}, False), ({"is_active": False}, True), ({"desk_until": date(2020, 1, 1)}, True)],
+)
+def test_the_installers_call_gives_access_only_in_a_portal_without_active_staff(successor, gets_access):
+    factories.person(ONA)
+    factories.person("jonas@example.org", is_staff=True, desk_areas=["news"], **successor)
+    said, last_line = create_coordinator(if_no_staff=True)
+    assert rights(ONA)[:2] == (gets_access, gets_access)
+    assert last_line.startswith("/paskyra/nuoroda/") == gets_access
+    assert ("jonas@example.org" in said and "portal create-coordinator" in last_line) != gets_access
 
 
 def test_the_link_logs_in_once_by_its_button_alone(client):
