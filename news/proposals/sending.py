@@ -1,5 +1,7 @@
 """Sends a proposal to the coordinator, within the limit on a member's waiting proposals."""
 
+from contextlib import suppress
+
 from django.db.models import Count, QuerySet
 from django.utils import timezone
 from django.utils.translation import ngettext
@@ -85,7 +87,7 @@ def _is_duplicate_proposal(proposal: Proposal, picture: Picture | None) -> bool:
         return same_text.filter(picture=None).exists()
     uploaded = b"".join(picture.file.chunks())
     for stored in Picture.objects.filter(proposal__in=same_text, alt_lt=picture.alt_lt):
-        with stored.file.open() as file:
+        with suppress(FileNotFoundError), stored.file.open() as file:
             if file.read() == uploaded:
                 return True
     return False

@@ -212,10 +212,14 @@ class CorrectionForm(QuestionForm):
                 self.initial[f"majority_{number}"] = decision["majority"]
         if earlier.ballot.last_day > timezone.localdate():
             self.initial["last_day"] = earlier.ballot.last_day
+        self.missing_files: list[str] = []
         if not self.is_bound:
             for document in earlier.documents:
-                with document.file.open() as content:
-                    self.fields["files"].widget.keep(document.name, content)
+                try:
+                    with document.file.open() as content:
+                        self.fields["files"].widget.keep(document.name, content)
+                except FileNotFoundError:
+                    self.missing_files.append(document.name)
 
     def clean_reason(self) -> str:
         """Return the reason as it will be stored, so that the preview is exact."""

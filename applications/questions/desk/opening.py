@@ -213,6 +213,9 @@ def cancel_and_correct(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRe
         messages.error(request, obstacle)
         return redirect("admin:question", earlier.pk)
     form = CorrectionForm(submitted_data(request), request.FILES or None, earlier)
+    for name in form.missing_files:
+        message = gettext("The file that you chose earlier is no longer kept. Choose it again.")
+        messages.warning(request, f"{name}: {message}")
     return _preview_and_open(desk, request, form, earlier)
 
 

@@ -1,11 +1,10 @@
-"""File fields whose stored files follow the database transaction.
+"""File fields that delete a stored file only when it is certain that no row names it.
 
-A rollback undoes changes in the database, but not on a disk or in a bucket. A new file is therefore deleted if its
-transaction is rolled back. A replaced file, or the file of a deleted row, is deleted only after the commit.
+A replaced file, or the file of a deleted row, is deleted after the commit. A new file stays if its transaction fails,
+because PostgreSQL may have committed it and only the reply was lost.
 """
 
 import logging
-import weakref
 from functools import partial
 from io import BytesIO
 from typing import Any, NoReturn
@@ -21,7 +20,6 @@ from django.http.response import HttpResponseBase
 from django.utils.deprecation import MiddlewareMixin
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import PlainInMigrations
 from cluster_portal.base.uploads.fields import set_outcome
 
@@ -39,21 +37,28 @@ class FileCleanupMixin(PlainInMigrations):
     """
 
     def contribute_to_class(self, cls: type[models.Model], name: str, *args: Any, **kwargs: Any) -> None:
-        """Add the field to the model, and connect a signal that deletes the stored file when its row is deleted."""
+        """Add the field to the model, and connect the signals that delete its files."""
         super().contribute_to_class(cls, name, *args, **kwargs)
         if not cls._meta.abstract:
+            signals.post_save.connect(self.delete_replaced_file_on_commit, sender=cls)
             signals.post_delete.connect(self.delete_file_on_commit, sender=cls)
 
     def pre_save(self, model_instance: models.Model, add: bool) -> Any:
-        """Store a new file, and schedule the deletion of the file that it replaces for after the commit."""
+        """Store a new file, and note the name that the row had before."""
         old_name = None
         if not add:
             stored_row = type(model_instance)._base_manager.filter(pk=model_instance.pk)
             old_name = stored_row.values_list(self.attname, flat=True).first()
-        file = super().pre_save(model_instance, add)
-        if old_name and old_name != file.name:
-            transaction.on_commit(partial(_delete_file_or_log, file.storage, old_name))
-        return file
+        vars(model_instance)[f"_old_{self.attname}"] = old_name
+        return super().pre_save(model_instance, add)
+
+    def delete_replaced_file_on_commit(self, instance: models.Model, **kwargs: object) -> None:
+        """Run after the row is written, because `on_commit` does not wait outside a transaction."""
+        old_name = vars(instance).pop(f"_old_{self.attname}", None)
+        if old_name:
+            file = getattr(instance, self.attname)
+            if old_name != file.name:
+                transaction.on_commit(partial(_delete_file_or_log, file.storage, old_name))
 
     def delete_file_on_commit(self, instance: models.Model, **kwargs: Any) -> None:
         if file := getattr(instance, self.attname):
@@ -61,18 +66,16 @@ class FileCleanupMixin(PlainInMigrations):
 
 
 class Written(FieldFile):
-    """A FieldFile whose newly saved file is deleted again if the transaction is rolled back."""
+    """A FieldFile that raises NoStorage if its file cannot be stored."""
 
     def save(self, name: str, content: File, save: bool = True) -> None:
-        """Store the file, and delete it again if the transaction is rolled back. Raises NoStorage if storing fails."""
         try:
             super().save(name, content, save=False)
         except Exception as error:  # Each storage backend raises its own exceptions.
             logger.exception("the file %s could not be stored", name)
-            # This removes a partial file. No other file has this name.
+            # This removes a partial file. Its name is random, so no row has it.
             _delete_file_or_log(self.storage, self.field.generate_filename(self.instance, name))
             raise NoStorage from error
-        _delete_file_on_rollback(self.storage, require_not_none(self.name))
         if save:
             self.instance.save()
 
@@ -82,31 +85,15 @@ class WrittenImage(Written, ImageFieldFile):
 
 
 class RowFileField(FileCleanupMixin, models.FileField):
-    """A FileField whose file is stored or deleted only if the row's transaction commits."""
+    """A FileField whose old file is deleted only if the row's transaction commits."""
 
     attr_class = Written
 
 
 class RowImageField(FileCleanupMixin, models.ImageField):
-    """An ImageField whose file is stored or deleted only if the row's transaction commits."""
+    """An ImageField whose old file is deleted only if the row's transaction commits."""
 
     attr_class = WrittenImage
-
-
-def _delete_file_on_rollback(storage: Storage, name: str) -> None:
-    """Delete the stored file if the current transaction or savepoint is rolled back.
-
-    Django has no rollback hook. It only discards the `on_commit` callbacks. So a finalizer watches a callback, and
-    deletes the file if the callback is discarded without having been called. Outside a transaction the callback is
-    called at once.
-    """
-
-    def committed() -> None:
-        """Cancel the deletion of the file, because the transaction has been committed."""
-        undo.detach()
-
-    undo = weakref.finalize(committed, _delete_file_or_log, storage, name)
-    transaction.on_commit(committed)
 
 
 def _delete_file_or_log(storage: Storage, name: str) -> None:

@@ -131,6 +131,11 @@ def move_out(site: CoordinatorSite, request: HttpRequest) -> HttpResponseBase:
     }
     records = select_records(form.cleaned_data["members"], form.cleaned_data["posts"])
     records += build_notes_of_people(records, form.cleaned_data["people"])
+    for upload in moving_uploads(records):
+        if not upload.storage.exists(str(upload)):
+            message = gettext("A file of “%(name)s” is missing. Upload it again, or remove it.")
+            messages.error(request, message % {"name": upload.instance})
+            return redirect(request.path)
     file = open_temporary_file()
     write_file(records, file)
     file.seek(0)
@@ -158,6 +163,7 @@ def _describe_move() -> dict[str, object]:
     }
     endings = lasting_steps().filter(kind=MembershipStep.Kind.END)
     has_changed_status = ~Q(status=Member.Status.ACTIVE) | Q(steps__in=endings)
+    stored_uploads = [upload for upload in moving_uploads(records) if upload.storage.exists(str(upload))]
     return {
         "staying": {label: count for label, count in staying.items() if count},
         "staff": staff_with_access(),
@@ -166,7 +172,7 @@ def _describe_move() -> dict[str, object]:
         "founders": Member.objects.founders(),
         "changed_members": Member.objects.unmerged().filter(has_changed_status).distinct(),
         "drafts": [post for post in Post.objects.all() if must_be_published_again(post)],
-        "fits_one_request": fits_one_request(records, sum(upload.size for upload in moving_uploads(records))),
+        "fits_one_request": fits_one_request(records, sum(upload.size for upload in stored_uploads)),
         "needs_command": NEEDS_COMMAND,
         "megabytes_max": BYTES_MAX // 1024**2,
     }

@@ -99,7 +99,7 @@ def _save_records(file: TrialFile, checked_uploads: ZipFile, by: User) -> None:
         _adapt_to_server(record, by)
         for upload in uploads_of(record):
             name = str(upload)
-            # An attempt that was killed may have left this file, and the storage would then choose another name.
+            # An attempt that failed may have left this file, and the storage would then choose another name.
             upload.storage.delete(upload.field.generate_filename(record, name))
             upload.save(name, ContentFile(checked_uploads.read(name)), save=False)
     # The desk's log would otherwise have a line for every tag.

@@ -56,6 +56,12 @@ def test_a_picture_is_kept_after_an_error_and_a_double_press_stores_it_once(sign
     assert default_storage.exists(picture.small.name)
 
 
+def test_a_proposal_whose_picture_is_missing_can_be_sent_again(signed_in, illustrated):
+    default_storage.delete(illustrated.picture.name)
+    signed_in.post(NEW, {**NEWS, "picture_file": photo(), "picture_description": "Cechas"})
+    assert Proposal.objects.count() == 2
+
+
 def test_the_same_text_with_another_picture_is_another_proposal(signed_in):
     for size in ((300, 200), (200, 300)):
         signed_in.post(NEW, {**NEWS, "picture_file": photo(size), "picture_description": "Cechas"})

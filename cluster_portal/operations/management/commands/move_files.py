@@ -5,6 +5,7 @@ import sys
 from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 from django.conf import settings
 from django.core.files.storage import storages
@@ -14,6 +15,8 @@ from cluster_portal.base import environment
 from cluster_portal.base.uploads.storages import storage_settings
 from cluster_portal.operations.backup.files import PRIVATE, PUBLIC, Uploads, referenced_file_paths, upload_storages
 from cluster_portal.operations.command import ServerCommand
+
+SAME_PLACE = "That is where the portal keeps its files now: name the other place."
 
 
 class Command(ServerCommand):
@@ -41,7 +44,7 @@ class Command(ServerCommand):
         if "bucket" in (to, old):
             url = prompt_for_bucket_url()
         if url == settings.STORAGE_URL:
-            raise CommandError("That is where the portal keeps its files now: name the other place.")
+            raise CommandError(SAME_PLACE)
         current = upload_storages()
         other = upload_storages_at(url)
         if to:
@@ -64,6 +67,8 @@ class Command(ServerCommand):
                 f"Now set STORAGE_URL to that place, and run: portal reload; portal move-files --from {present}"
             )
             return
+        if is_same_place(source, target):
+            raise CommandError(SAME_PLACE)
         for name in list(source.all()):
             source.delete(name)
         self.stdout.write("The old place is empty.")
@@ -89,6 +94,15 @@ def copy_file(name: str, source: Uploads, target: Uploads) -> bool:
         return target.exists(name)
     target.put(name, content)
     return True
+
+
+def is_same_place(source: Uploads, target: Uploads) -> bool:
+    """Find out with a test file, because one bucket can have several URLs, such as with an old key and a new one."""
+    path = f"{PRIVATE}/{uuid4().hex}"
+    target.put(path, b"test")
+    is_same = source.exists(path)
+    target.delete(path)
+    return is_same
 
 
 def upload_storages_at(url: str) -> Uploads:

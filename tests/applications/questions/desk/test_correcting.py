@@ -61,6 +61,15 @@ def test_a_file_of_the_same_name_replaces_the_copy(desk, question):
     assert [(file.name, file.size) for file in new.documents] == [("Biudžetas.pdf", len(content))]
 
 
+def test_a_missing_file_is_named_and_the_others_are_copied(desk, coordinator, members):
+    question = questions.opened(coordinator, files=[questions.pdf("Dingęs.pdf"), questions.pdf()])
+    lost = question.files.get(name="Dingęs.pdf").file
+    lost.storage.delete(lost.name)
+    [warning] = desk.get(url_of(question)).context["messages"]
+    assert "Dingęs.pdf" in str(warning)
+    assert [file.name for file in correct(desk, question).documents] == ["Biudžetas.pdf"]
+
+
 def test_a_voter_gets_one_email_and_the_old_page_and_link_lead_on(desk, client, question, members):
     old_link = questions.link_in(emails(question, "please_vote").get(to=members[0].owner.email))
     new = correct(desk, question)

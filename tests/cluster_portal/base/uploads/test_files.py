@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage, storages
-from django.db import IntegrityError, transaction
+from django.db import IntegrityError, OperationalError, connection, transaction
 
 from applications.models import Attachment
 from cluster_portal.base.required import require_not_none
@@ -39,27 +39,32 @@ def test_a_replaced_file_goes_with_the_commit(member):
     assert logos() == []
 
 
-def test_a_file_written_in_vain_does_not_stay(member):
+def test_a_replaced_file_stays_after_a_rollback(member):
     with transaction.atomic():
         member.logo.save("second.png", ContentFile(b"2"))
         transaction.set_rollback(True)
-    assert (Member.objects.get().logo.name, logos()) == ("logos/first.png", ["first.png"])
+    assert Member.objects.get().logo.name == "logos/first.png"
+    assert "first.png" in logos()
 
 
-def test_nor_does_one_of_a_savepoint_that_was_taken_back(member):
-    with transaction.atomic():
-        with transaction.atomic():
+def test_a_new_file_stays_if_the_reply_to_its_commit_is_lost(member, monkeypatch):
+    def commit_without_reply():
+        connection.connection.commit()
+        raise OperationalError("server closed the connection unexpectedly")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(connection, "commit", commit_without_reply)
+        with pytest.raises(OperationalError), transaction.atomic():
             member.logo.save("second.png", ContentFile(b"2"))
-            transaction.set_rollback(True)
-        assert logos() == ["first.png"]
-    assert logos() == ["first.png"]
+    assert Member.objects.get().logo.name == "logos/second.png"
+    assert "second.png" in logos()
 
 
-def test_nor_one_whose_row_the_database_refuses(member):
-    other = Member(name="Beta", slug="alfa", number=1)
-    other.logo = ContentFile(b"2", name="second.png")
-    with pytest.raises(IntegrityError), transaction.atomic():
-        other.save()
+def test_a_replaced_file_stays_if_the_database_refuses_a_row_outside_a_transaction(member):
+    member.slug = factories.member("Beta").slug
+    member.logo = ""
+    with pytest.raises(IntegrityError):
+        member.save()
     assert logos() == ["first.png"]
 
 

@@ -145,6 +145,13 @@ def test_what_members_have_yet_to_hear_of_arrives_as_a_draft(moving, client):
     assert Task.objects.count() == 3
 
 
+def test_a_record_whose_file_is_missing_is_named_instead_of_a_download(client, superuser, founders):
+    client.force_login(superuser)
+    factories.member("Alfa", logo="logos/lost.png")
+    [error] = client.post(PAGE, follow=True).context["messages"]
+    assert "Alfa" in str(error)
+
+
 def test_a_suspension_or_a_departure_that_was_undone_leaves_no_trace(moving, superuser):
     today = timezone.localdate()
     with moving():

@@ -111,13 +111,12 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_a_refused_file_leaves_no_row_and_no_upload(upload, tmp_path, case):
+def test_a_refused_file_leaves_no_row(upload, case):
     content, words = REFUSED[case]
     page = upload(content)
     assert words in page.partition("Nieko neišsaugota.")[2].partition("<")[0]
     assert 'name="file"' in page
     assert not any(model.objects.exists() for model in MOVING)
-    assert not [path for path in tmp_path.rglob("*") if path.is_file()]
 
 
 def test_a_changed_byte_is_refused_or_changes_nothing():

@@ -56,6 +56,13 @@ def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applic
             call_command("move_files", "--from", "bucket")
         assert in_bucket.read("media/logos/a.png") == b"a"
 
+        # Another URL of the portal's own bucket does not make it an old place.
+        settings.STORAGE_URL = f"{bucket}&region=us-east-1"
+        in_bucket.put("private/b.pdf", b"b")
+        with pytest.raises(CommandError, match="where the portal keeps its files now"):
+            call_command("move_files", "--from", "bucket")
+        assert {path: in_bucket.read(path) for path in in_bucket.all()} == first
+
 
 def test_an_address_without_an_account_is_forgotten(capsys):
     address = "Skaitytoja@example.org"
