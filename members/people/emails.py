@@ -149,7 +149,8 @@ def email_membership_changed(step: MembershipStep, put: Callable[..., None] = qu
 
     Pass a `MailPreview` as `put` to render the emails without queuing them.
     """
-    editors, others = _editors_and_other_recipients(step.member)
+    loses_voters = step.kind == MembershipStep.Kind.READMIT and step.member.loses_seat_on_return
+    editors, others = _editors_and_other_recipients(step.member, loses_voters)
     template = f"members/emails/membership_{step.kind}"
     if step.ending == MembershipStep.Ending.EXCLUDED:
         template = "members/emails/membership_excluded"
@@ -173,9 +174,14 @@ def email_membership_changed(step: MembershipStep, put: Callable[..., None] = qu
         )
 
 
-def _editors_and_other_recipients(member: Member) -> tuple[list[Recipient], list[Recipient]]:
+def _editors_and_other_recipients(
+    member: Member, loses_voters: bool = False
+) -> tuple[list[Recipient], list[Recipient]]:
     """Return who hears about the membership. The listed address stands in if the member has no representatives."""
     editors, voters = _split_editors_and_voters(member)
+    if loses_voters:
+        # A preview is made before the voters are removed. Of them, only the contact person will stay.
+        voters = voters.filter(email__iexact=member.contact_email)
     if editors or voters:
         return users_as_recipients(editors), users_as_recipients(voters)
     if address := listed_access_address(member):

@@ -21,10 +21,15 @@ Status = Member.Status
 OBSTACLES: list[Callable[[Member], str]] = []
 
 
+def describe_passing_obstacles(member: Member) -> list[str]:
+    """Return why the member's founder status cannot change for now."""
+    return [reason for hook in OBSTACLES if (reason := hook(member))]
+
+
 class FounderStatusStep(MemberStep):
     def obstacles(self) -> list[str]:
         """Also ask the hooks. Their reasons pass, so the member's page still offers the step."""
-        return super().obstacles() or [reason for hook in OBSTACLES if (reason := hook(self.record))]
+        return super().obstacles() or describe_passing_obstacles(self.record)
 
 
 class MakeFounder(FounderStatusStep):
@@ -77,13 +82,24 @@ class RevokeFounderStatus(FounderStatusStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        sentences = [
+        return [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
             _(
                 "Where a vote is under way it is still counted among those entitled, but it can no longer vote; a vote "
                 "already cast stays."
             ),
+            *cls.describe_removal_of_voters(member),
+            _("In written votes, its main representatives vote on its behalf instead of its voters."),
+            _("The pages, the directory and the open data no longer name it as a founder."),
+            _(
+                "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"
+                " voters again."
+            ),
         ]
+
+    @staticmethod
+    def describe_removal_of_voters(member: Member) -> list[str]:
+        sentences = []
         voter_count = member.representatives.filter(role=Representative.Role.VOTER).count()
         if voter_count:
             message = ngettext(
@@ -99,14 +115,6 @@ class RevokeFounderStatus(FounderStatusStep):
         if contact := _contact_person_who_only_votes(member):
             message = _("%(person)s stays its contact person, and becomes an editor of its page to keep access.")
             sentences.append(message % {"person": contact})
-        sentences += [
-            _("In written votes, its main representatives vote on its behalf instead of its voters."),
-            _("The pages, the directory and the open data no longer name it as a founder."),
-            _(
-                "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"
-                " voters again."
-            ),
-        ]
         return sentences
 
     def describe_missing_email(self) -> list[str]:

@@ -14,10 +14,12 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview
 from cluster_portal.operations.retention import retention_days_by_rule
 from members.desk.steps.base import MemberStep, describe_last_day
+from members.desk.steps.founders import RevokeFounderStatus, describe_passing_obstacles
 from members.fees.access import readmission_undone_by
 from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
-from members.models import Member, MembershipStep
+from members.models import Member, MembershipStep, Representative, User
 from members.people.access import describe_returning_people
+from members.people.own_access import alerting_on_self_granted_access
 from members.retention import PHOTO_RULE
 
 Ending = MembershipStep.Ending
@@ -25,6 +27,13 @@ Kind = MembershipStep.Kind
 Status = Member.Status
 # Each hook returns what else follows from suspending or ending a membership. `contents.py` adds them.
 DEACTIVATION_EFFECTS: list[Callable[[Member], list[str]]] = []
+
+
+def _emails_voters(member: Member) -> bool:
+    """Return whether a change of status is announced. A seat that ends is announced only if it had voters."""
+    if member.loses_seat_on_return:
+        return member.representatives.filter(role=Representative.Role.VOTER).exists()
+    return member.is_founder
 
 
 class StatusStep(MemberStep):
@@ -55,7 +64,7 @@ class StatusStep(MemberStep):
             sentences = cls._describe_activation_effects(member)
         else:
             sentences = cls._describe_deactivation_effects(member)
-        if member.is_founder:
+        if _emails_voters(member):
             sentences.append(_("Its representatives and the voters of all founders get an email about its vote."))
         sentences.append(_("You can undo this later."))
         return sentences
@@ -63,7 +72,10 @@ class StatusStep(MemberStep):
     @classmethod
     def _describe_activation_effects(cls, member: Member) -> list[str]:
         sentences = [_("The page is shown again in the directory and the open data.")]
-        if not member.representatives.exists():
+        roles = member.representatives.all()
+        if member.loses_seat_on_return:
+            roles = roles.exclude(role=Representative.Role.VOTER)
+        if not roles.exists():
             sentences.append(_("The member gets access to members-only pages and the announcements again."))
         elif member.status == Status.SUSPENDED:
             # The representatives of a suspended member can already edit its page.
@@ -71,13 +83,18 @@ class StatusStep(MemberStep):
         else:
             sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
         if member.status == Status.FORMER:
-            sentences += describe_returning_people(member)
+            sentences += describe_returning_people(member, roles)
             sentences.append(_("Any partner search that was closed when it left stays closed until you open it again."))
             last_steps = member.steps.filter(kind__in=MembershipStep.OF_STATUS)[:2]
             if [step.kind for step in last_steps] == [Kind.END, Kind.SUSPEND]:
                 sentences.append(_("It was suspended when it left. If that should continue, suspend it again."))
         sentences.append(_("Anybody whose registration for an event was cancelled must register again."))
-        if member.is_founder:
+        if member.loses_seat_on_return:
+            sentences.append(
+                _("It does not become a founder again. If it has been re-elected, give it a seat afterwards.")
+            )
+            sentences += RevokeFounderStatus.describe_removal_of_voters(member)
+        elif member.is_founder:
             sentences.append(_("As a founder it can vote again, also in any open vote in which it is counted."))
         return sentences
 
@@ -233,3 +250,20 @@ class Readmission(ChargesReadmissionFees, StatusStep):
                 " that, %(day)s: then its day of joining stays as it was."
             )
             self["day"].help_text = message % {"day": short_date(ending.day)}
+
+    def obstacles(self) -> list[str]:
+        reasons = super().obstacles()
+        if self.record.loses_seat_on_return:
+            reasons += describe_passing_obstacles(self.record)
+        return reasons
+
+    def take(self, by: User) -> str:
+        # A voter who is the contact person becomes an editor when the seat ends.
+        with alerting_on_self_granted_access(by):
+            return str(super().take(by))
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        if member.loses_seat_on_return:
+            RevokeFounderStatus.make(member, day)
+        super().make(member, day)

@@ -205,3 +205,14 @@ def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(
     PeopleChange(member, coordinator, contact=EnteredPerson("info@alfa.example")).save()
     assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
     assert "24 valand" in emails(question, "please_vote").get(to="info@alfa.example").content.text
+
+
+def test_a_former_board_member_is_not_readmitted_into_a_vote_of_the_board(desk, coordinator, founders, settings):
+    """Without its seat, its main representative would cast the vote that the open ballot still counts."""
+    settings.ADMITTING_BODY = "board"
+    opened(coordinator, electorate="founders")
+    member = founders[1]
+    apply_step_by_kind(member, "end", reason="Išstojo")
+    desk.post(reverse("admin:members_member_step", args=[member.pk, "readmit"]))
+    member.refresh_from_db()
+    assert member.status == "former"

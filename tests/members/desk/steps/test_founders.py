@@ -14,7 +14,7 @@ from applications.models import Status
 from applications.workflow import voting
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
-from members.models import Member
+from members.models import Member, User
 from members.people.represented import members_represented_by
 from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
@@ -245,3 +245,29 @@ def test_the_end_of_a_seat_is_announced_and_leaves_the_member_its_contact_person
     assert list(members_represented_by(leaving.voter.email)) == [leaving]
     assert leaving.representatives.get().role == "editor"
     assert OutgoingMail.objects.filter(to=leaving.voter.email, content__text__contains="nebėra steigėjas").exists()
+
+
+@pytest.mark.parametrize(("body", "keeps_vote"), [("founders", True), ("board", False), ("council", False)])
+def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founders, body, keeps_vote):
+    settings.ADMITTING_BODY = body
+    member = founders[1]
+    voter = member.representatives.get(role="voter").user
+    owner = member.representatives.create(user=factories.person(), role="owner").user
+    apply_step_by_kind(member, "end", reason="Išstojo")
+    tell_of_voters()
+    OutgoingMail.objects.all().delete()
+
+    preview = desk.get(step(member, "readmit")).context["step"].preview()
+    desk.post(step(member, "readmit"), {"tells": "on"})
+    tell_of_voters()
+
+    member.refresh_from_db()
+    assert (member.status, member.is_founder) == ("active", keeps_vote)
+    assert (founder_user_votes_for(User.objects.get(pk=voter.pk)) == member) == keeps_vote
+    assert list(members_represented_by(owner.email)) == [member]
+    [returning] = [line for line in preview.lines if str(owner) in line]
+    assert (str(voter) in returning) == keeps_vote
+    assert any("vėl gali balsuoti" in line for line in preview.lines) == keeps_vote
+    welcomed = [mail for mail in OutgoingMail.objects.all() if mail.subject.startswith("Vėl klasteryje")]
+    assert {mail.to for mail in welcomed} == {recipient.email for recipient in preview.addressed}
+    assert any("vėl gali balsuoti" in mail.text for mail in OutgoingMail.objects.all()) == keeps_vote
