@@ -63,6 +63,10 @@ def kinds_sent_to(person):
     return list(OutgoingMail.objects.filter(to=person.email).order_by("pk").values_list("kind", flat=True))
 
 
+def minutes_in_download(person):
+    return next(rows for table, rows in read_tables(TABLES, person) if table.key == "minutes")
+
+
 def test_she_votes_and_sees_only_that_vote(on_ballot, founders):
     on_ballot.client.post(on_ballot.path, {"choice": "for"})
     page = on_ballot.client.get(on_ballot.path)
@@ -81,13 +85,13 @@ def test_no_page_email_or_download_has_the_result(on_ballot, founders):
     assert results_in(Client().get(on_ballot.link, follow=True)) == []
     assert on_ballot.client.get(minutes.files[0]["url"]).status_code == 404
     assert "ballot_result" not in kinds_sent_to(on_ballot.person)
-    assert not read_tables(TABLES, on_ballot.person).get("minutes")
+    assert minutes_in_download(on_ballot.person) == []
 
     other = browser_of(founders[1].voter)
     assert "atmesta" in other.get(reverse("ballots:list")).text
     assert other.get(minutes.files[0]["url"]).status_code == 200
     assert "ballot_result" in kinds_sent_to(founders[1].voter)
-    assert read_tables(TABLES, founders[1].voter)["minutes"]
+    assert len(minutes_in_download(founders[1].voter)) == 1
 
 
 def test_the_scan_of_her_recorded_vote_is_closed_because_it_has_the_others_too(on_ballot, coordinator):
