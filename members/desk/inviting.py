@@ -1,6 +1,7 @@
 """The step that invites members' contact persons to the portal, and later those who have not answered."""
 
 from copy import copy
+from typing import Any
 
 from django import forms
 from django.http import QueryDict
@@ -81,6 +82,12 @@ class InviteContacts(Step[Identity]):
     def state(self) -> str:
         return fingerprint_contacts(self.chosen)
 
+    def clean(self) -> dict[str, Any]:
+        """Refuse a request that does not say which recipients its page showed, because it could email every member."""
+        if "seen" not in self.data:
+            raise forms.ValidationError(self.stale, code="stale")
+        return super().clean()
+
     def obstacles(self) -> list[str]:
         if self.chosen:
             return []
@@ -142,7 +149,9 @@ class InviteContacts(Step[Identity]):
         if sender.get_full_name() != by.get_full_name():
             sender.save(update_fields=NAME_FIELDS)
         send_invitations(self.chosen, sender, message=self.cleaned_data["message"])
-        return describe_sent_invitations(len(self.chosen))
+        count = len(self.chosen)
+        message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
+        return message % {"count": count}
 
     def success_url(self) -> str:
         """Lead on to the next batch, if there is one."""
@@ -154,8 +163,3 @@ class InviteContacts(Step[Identity]):
         if self.member:
             return reverse("admin:members_member_overview", args=[self.member.pk])
         return reverse("admin:index")
-
-
-def describe_sent_invitations(count: int) -> str:
-    message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
-    return message % {"count": count}

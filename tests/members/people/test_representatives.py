@@ -49,6 +49,11 @@ def invite(owner: User, email: str = "petras@example.org", role: str = "editor")
     return browser(owner).post(PAGE, {"email": email, "role": role})
 
 
+def invite_contact(desk: Client, member: Member) -> None:
+    url = f"/admin/members/member/{member.pk}/invite/"
+    desk.post(url, filled_in(desk.get(url), "seen"))
+
+
 def link(email: str = "petras@example.org") -> str:
     """Return the path of the latest invitation sent to this email address."""
     mail = require_not_none(
@@ -378,7 +383,7 @@ def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, o
 
 
 @pytest.mark.slow
-def test_the_released_form_invites_the_contact_of_every_member_without_a_main_representative(alfa, owner, coordinator):
+def test_the_desk_invites_the_contact_of_every_member_without_a_main_representative(alfa, owner, coordinator):
     """The daily invitation limit does not apply, and nobody is invited twice.
 
     The invitations are valid even though the coordinator does not represent these members.
@@ -390,8 +395,9 @@ def test_the_released_form_invites_the_contact_of_every_member_without_a_main_re
     factories.member("Be adreso")
     desk = browser(coordinator)
     assert "members-without-owner" in waiting()
+    typed = filled_in(desk.get("/admin/members/member/invite/"), "seen")
     for _press in range(2):
-        desk.post("/admin/members/member/invite/")
+        desk.post("/admin/members/member/invite/", typed)
     assert set(MemberInvitation.objects.values_list("organisation", "role")) == {
         (member.pk, "owner") for member in many
     }
@@ -408,14 +414,14 @@ def test_the_coordinator_revokes_an_invitation_that_went_to_a_wrong_address(coor
     member = factories.member("Beta", contact_email="petras@example.org")
     desk = browser(coordinator)
     page = f"/admin/members/member/{member.pk}/"
-    desk.post("/admin/members/member/invite/", {"member": member.pk})
+    invite_contact(desk, member)
     button = f"/admin/members/member/invitation/{MemberInvitation.objects.get().pk}/revoke/"
     assert f'action="{button}"' in desk.get(page).content.decode()
     assert desk.post(button).url == page
     assert browser(factories.person("petras@example.org")).post(link(), NAME).status_code == 410
     again = desk.get(page)
     assert (button in again.content.decode(), "Pakviesti petras@example.org" in markup(again)) == (False, True)
-    desk.post("/admin/members/member/invite/", {"member": member.pk})
+    invite_contact(desk, member)
     browser(User.objects.get(email="petras@example.org")).post(link(), NAME)
     late = desk.post(
         f"/admin/members/member/invitation/{MemberInvitation.objects.latest('pk').pk}/revoke/", follow=True
@@ -427,7 +433,7 @@ def test_an_invitation_ends_when_the_desk_corrects_the_contact_persons_address(c
     member = factories.member("Beta", contact_email="petras@example.org")
     desk = browser(coordinator)
     whole_list = "/admin/members/member/?lacks=owner"
-    desk.post("/admin/members/member/invite/", {"member": member.pk})
+    invite_contact(desk, member)
     assert list(desk.get(whole_list).context["cl"].result_list) == []
     page = f"/admin/members/member/{member.pk}/change/"
     opened = filled_in(desk.get(page), "contact_email")
