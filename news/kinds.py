@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     from news.models import Post
     from news.respondents import Respondent
 
-# The kinds that have a flag, in the order of their sections in the post's form. They are listed by import path
-# because their modules import the models, and the models import this module.
+# The kinds that have a flag. They are listed by import path because their modules import the models, and the models
+# import this module.
 KINDS = [
     "news.events.kind.EventKind",
     "news.calls.kind.CallKind",
@@ -41,8 +41,7 @@ KINDS = [
 class PostKind:
     """The base class of the kinds of post. A subclass overrides only what differs from ordinary news.
 
-    An instance wraps one post. The class methods are called on every registered kind, whichever kind the post has,
-    because an edit can change a post's kind.
+    An instance wraps one post. A post keeps the kind with which it was created.
     """
 
     name: ClassVar[str]
@@ -79,7 +78,7 @@ class PostKind:
         """Validate the form fields of this kind of post, and return error messages by field name.
 
         `data` is the form's cleaned data. `stored` is the post before the edit, and its row is locked. The method is
-        not called if the form lacks `form_fields`, or if one of them already has an error.
+        not called if one of `form_fields` already has an error.
         """
         return {}
 
@@ -87,15 +86,14 @@ class PostKind:
     def finish_cleaning(cls, form: "PostForm") -> None:
         """Let a subclass adjust the post form's cleaned data or ask for a confirmation. The default does nothing.
 
-        It runs after all other validation, for every post, whichever kind the post has.
+        It runs after all other validation.
         """
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: "Post", before: "Post", *, has_changed: bool) -> None:
         """Let a subclass react after a post is edited in the admin, such as by emailing. The default does nothing.
 
-        It runs for every post, whichever kind the post has. `before` is the post as it was before the edit, and
-        `has_changed` is whether the form changed anything.
+        `before` is the post as it was before the edit, and `has_changed` is whether the form changed anything.
         """
 
     # The rest of the desk
@@ -299,7 +297,7 @@ def kind_flag_field_names() -> list[str]:
 def kind_of(post: "Post") -> PostKind:
     """Return the object that supplies the post's behaviour as an event, a call for partners, a page or plain news.
 
-    The post's flag decides. Both the form and database constraints refuse a post that has more than one.
+    The post's flag decides. Database constraints refuse a post that has more than one.
     """
     for kind in registered_kinds():
         if getattr(post, kind.flag):

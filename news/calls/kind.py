@@ -52,10 +52,9 @@ class CallKind(PostKind):
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
-        """Validate the call's last day, and refuse to turn an answered call into another kind of post.
+        """Validate the call's last day, and return error messages by field name.
 
-        Return error messages by field name. `data` is the form's cleaned data, and `stored` is the post before the
-        edit.
+        `data` is the form's cleaned data, and `stored` is the post before the edit.
         """
         return validation.call_field_errors(data, stored)
 
@@ -74,9 +73,8 @@ class CallKind(PostKind):
 
         `before` is the post as it was before the edit.
         """
-        if before.is_call:
-            post.raise_sequence()
-            refresh_unsent_emails(post, before)
+        post.raise_sequence()
+        refresh_unsent_emails(post, before)
 
     # The rest of the desk
 

@@ -168,11 +168,11 @@ class PostAdmin(AdminWithOverview[Post]):
     def get_form(
         self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any
     ) -> type[PostForm]:
-        """Return a form class for this request that knows its kind of post and its proposal, if it has them."""
+        """Return a form class for this request that knows its kind of post, and its proposal if it has one."""
         if obj is None and "proposal" in request.GET:
             kwargs["form"] = form_class_for_proposal(request)
         form_class = super().get_form(request, obj, change, **kwargs)
-        return type(form_class.__name__, (form_class,), {"only_kind": kind_in_form(request, obj)})
+        return type(form_class.__name__, (form_class,), {"kind": kind_in_form(request, obj)})
 
     def render_change_form(
         self,
@@ -187,12 +187,12 @@ class PostAdmin(AdminWithOverview[Post]):
 
         The form of a new post keeps its kind in its URL.
         """
-        kind = context["adminform"].form.only_kind
+        kind = context["adminform"].form.kind
         if obj:
             # The post is loaded again, because an invalid form has written its values into `obj`.
             stored = Post.objects.get(pk=obj.pk)
             context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section, "stored": stored}
-        elif kind:
+        else:
             title = context.get("add_title", kind.add_title)
             context |= {"title": title, "section": kind.desk_section, "back_link": kind.link_to_list()}
             form_url = form_url or f"?kind={kind.name}"

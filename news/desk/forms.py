@@ -16,7 +16,7 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.uploads.attachments import format_size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from news.desk.documents import file_checkbox_label, validate_file_count
-from news.kinds import PostKind, registered_kinds
+from news.kinds import NewsKind, PostKind, registered_kinds
 from news.models import Document, Post
 from news.pictures import PostPictureField, insert_picture, validate_and_lock_pictures
 from news.text import validate_picture_src_and_alt
@@ -33,8 +33,8 @@ class PostForm(EditForm):
     An empty slug is generated from the Lithuanian title.
     """
 
-    # The kind of post that the form is for. If it is None, the user chooses the kind by ticking its flag.
-    only_kind: ClassVar[type[PostKind] | None] = None
+    # The admin makes a subclass for each request, with the kind of its post.
+    kind: ClassVar[type[PostKind]] = NewsKind
 
     picture = PostPictureField(
         label=_("Picture"),
@@ -74,9 +74,6 @@ class PostForm(EditForm):
             "summary_lt": _("Summary"),
             "body_lt": _("Text"),
             "slug": _("End of the link"),
-            "is_event": _("People can come: an event with registration"),
-            "is_call": _("Members can answer: a partner search"),
-            "is_page": _("It has no date: a page of the website"),
             "short_title_lt": _("Short title"),
             "is_closed_early": _("Close the partner search before its last day"),
         }
@@ -124,11 +121,10 @@ class PostForm(EditForm):
         The field for removing files is left out if the post has none.
         """
         super().__init__(*args, **kwargs)
-        self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
-        if self.only_kind and self.kinds:
-            self.set_and_hide_kind_flag(self.only_kind.flag)
-            for name, hint in self.only_kind.help_texts(self.instance).items():
-                self.fields[name].help_text = hint
+        if self.kind is not NewsKind:
+            self.set_and_hide_kind_flag(self.kind.flag)
+        for name, hint in self.kind.help_texts(self.instance).items():
+            self.fields[name].help_text = hint
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
             self.fields[name].validators += [validate_picture_src_and_alt, validate_and_lock_pictures]
@@ -148,11 +144,10 @@ class PostForm(EditForm):
             del self.fields["removed_files"]
 
     def set_and_hide_kind_flag(self, flag: str) -> None:
-        """Set the flag of the form's only kind, and hide its checkbox."""
+        """Set the flag of the form's kind whatever is sent, and hide its checkbox."""
         self.initial[flag] = True
         self.fields[flag].widget = forms.HiddenInput()
-        # A new post gets the flag whatever is sent. The form of a stored post sends it to show that the kind stays.
-        self.fields[flag].disabled = self.instance.pk is None
+        self.fields[flag].disabled = True
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
         """Mark the post's `stored` values as seen by the user, so that submitting again overwrites a colleague's edit.
@@ -182,8 +177,7 @@ class PostForm(EditForm):
         """
         cleaned = super().clean()
         self.check_picture(cleaned)
-        # The kinds get a copy, because `add_error` removes a field from the cleaned data.
-        self.check_kind(dict(cleaned))
+        self.check_kind(cleaned)
         self.check_files(cleaned)
         for name in ("corrections_lt", "corrections_en"):
             if name in cleaned:
@@ -195,21 +189,14 @@ class PostForm(EditForm):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
             self.confirm_making_public()
-        for kind in registered_kinds():
-            kind.finish_cleaning(self)
+        self.kind.finish_cleaning(self)
         return cleaned
 
     def check_kind(self, data: dict[str, Any]) -> None:
-        """Add form errors if the post has more than one kind, or if the fields of its kind are invalid."""
-        ticked = [kind for kind in self.kinds if data[kind.flag]]
-        if len(ticked) > 1:
-            self.add_error(
-                ticked[-1].flag, gettext("A post is an event, a partner search or a page. Tick only one of them.")
-            )
-        for kind in self.kinds:
-            if self.errors.keys().isdisjoint(kind.form_fields):
-                for name, message in kind.validate(data, self.instance).items():
-                    self.add_error(name, message)
+        """Add form errors if the fields of the post's kind are invalid."""
+        if self.errors.keys().isdisjoint(self.kind.form_fields):
+            for name, message in self.kind.validate(data, self.instance).items():
+                self.add_error(name, message)
 
     def confirm_making_public(self) -> None:
         """Ask for a confirmation before a members-only post becomes public, since copies cannot be recalled."""

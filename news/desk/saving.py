@@ -6,7 +6,6 @@ from django.utils.translation import gettext, gettext_noop
 
 from cluster_portal.desk.admin import DeskAdmin
 from news.desk.forms import PostForm
-from news.kinds import registered_kinds
 from news.mail import emails
 from news.models import Post, Proposal
 from news.pictures import delete_pictures_no_longer_used
@@ -33,8 +32,7 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
     if before:
         if not post.is_hidden and post.members_only != before.members_only:
             _handle_visibility_change(request, post)
-        for kind in registered_kinds():
-            kind.after_edit(request, post, before, has_changed=form.has_changed())
+        post.kind.after_edit(request, post, before, has_changed=form.has_changed())
     delete_pictures_no_longer_used([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
 
 

@@ -76,8 +76,6 @@ class EventKind(PostKind):
         The coordinator is warned of side effects, such as guests who stay registered for a members-only event. `before`
         is the post as it was before the edit.
         """
-        if not post.is_event:
-            return
         if post.members_only and not before.members_only and not post.is_hidden:
             warn_of_remaining_guests(request, post)
         if has_changed:

@@ -269,7 +269,7 @@ def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registr
     post.raise_sequence()
     emails.update_unsent_confirmation_links(post)
     concerned = []
-    if before.is_event and not (post.cancelled_at or post.is_over):
+    if not (post.cancelled_at or post.is_over):
         differences = emails.describe_event_changes(before, post)
         if differences or before.terms != post.terms:
             requeue_unsent_invitations(post)

@@ -265,12 +265,12 @@ class ProposalForm(EditForm):
                 faults["venue"] = gettext("Enter the venue.")
             times = {"starts_at": start, "ends_at": self.cleaned_data.get("ends_at")}
             registration = {"last_day": None, "admits_guests": False, "places": None}
-            faults |= event_field_errors({"is_event": True, **times, **registration}, Post())
+            faults |= event_field_errors({**times, **registration}, Post())
         if kind == Proposal.Kind.CALL:
             day = self.cleaned_data.get("answer_by")
             if day and day < timezone.localdate():
                 faults["answer_by"] = gettext("This day has passed. Choose a later one.")
-            faults |= call_field_errors({"is_call": True, "answer_by": day}, Post())
+            faults |= call_field_errors({"answer_by": day}, Post())
         return faults
 
     def _check_picture(self) -> None:

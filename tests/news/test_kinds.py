@@ -32,10 +32,7 @@ def test_each_post_has_the_kind_of_its_flag():
     assert [post.kind.name for post in posts] == ["news", "event", "call"]
 
 
-def test_a_post_cannot_be_both_an_event_and_a_call(desk):
-    data = {"title_lt": "Abu", "body_lt": "Tekstas", "is_event": "on", "is_call": "on"}
-    errors = desk.post(ADD, data).context["adminform"].form.errors
-    assert set(errors) == {"is_call", "starts_at", "ends_at"}
+def test_a_post_cannot_be_both_an_event_and_a_call():
     call = factories.call()
     with pytest.raises(IntegrityError, match="call_has_last_day"), transaction.atomic():
         factories.event(is_call=True, answer_by=call.answer_by)
@@ -85,7 +82,7 @@ class LeafletKind(PostKind):
 
     @classmethod
     def validate(cls, data, stored):
-        if data["is_leaflet"] and not data["summary_lt"]:
+        if not data["summary_lt"]:
             return {"summary_lt": "A leaflet needs a summary."}
         return {}
 
@@ -129,8 +126,6 @@ def leaflets(monkeypatch, settings, tmp_path):
 def test_a_new_kind_is_written_validated_and_listed_at_the_desk(leaflets, desk):
     data = {"title_lt": "Lankstinukas", "body_lt": "Tekstas"}
     assert "A leaflet needs a summary." in desk.post(f"{ADD}?kind=leaflet", data).text
-    both = desk.post(ADD, {**data, "is_leaflet": "on", "is_event": "on"})
-    assert "is_leaflet" in both.context["adminform"].form.errors
 
     desk.post(f"{ADD}?kind=leaflet", {**data, "summary_lt": "Santrauka"})
     leaflet = Post.objects.get()

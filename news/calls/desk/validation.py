@@ -7,7 +7,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from news.events.desk.validation import before_publication_message
-from news.models import CallAnswer, Post
+from news.models import Post
 
 
 def call_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
@@ -18,12 +18,6 @@ def call_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     day = typed["answer_by"]
     if day and day != stored.answer_by and (fault := mistyped_year_error(day)):
         return {"answer_by": fault}
-    if not typed["is_call"]:
-        if CallAnswer.objects.standing().filter(post=stored.pk).exists():
-            return {
-                "is_call": _("Members have answered, so the post stays a partner search. You can close it instead.")
-            }
-        return {}
     if not day:
         return {"answer_by": _("Enter the last day to answer.")}
     if stored.is_scheduled and day < timezone.localdate(stored.published_at):

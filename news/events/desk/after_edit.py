@@ -22,9 +22,8 @@ def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
         messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
     for sentence in describe_unreachable_people(concerned or moved_up):
         messages.warning(request, sentence)
-    if before.is_event:
-        for sentence in warnings_after_change(post, before):
-            messages.warning(request, sentence)
+    for sentence in warnings_after_change(post, before):
+        messages.warning(request, sentence)
 
 
 def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:

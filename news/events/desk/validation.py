@@ -24,12 +24,6 @@ def event_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     if typos := _fields_with_distant_years(typed, stored):
         return dict.fromkeys(typos, _("Check the year: it is more than ten years from now."))
     rows = Registration.objects.filter(post=stored.pk)
-    if not typed["is_event"]:
-        if not rows.listed().exists():
-            return {}
-        message = _("People have registered, so the post stays an event. If it will not take place, cancel the event.")
-        return {"is_event": message}
-
     start = typed["starts_at"]
     end = typed["ends_at"]
     faults = {}
@@ -97,7 +91,7 @@ def is_postponed_with_expired_deadline(typed: dict[str, Any], stored: Post) -> b
 
     `typed` is the form's cleaned data, and `stored` is the post before the edit.
     """
-    if not (stored.is_event and typed.get("is_event") and typed.get("starts_at")) or stored.cancelled_at:
+    if not (stored.is_event and typed.get("starts_at")) or stored.cancelled_at:
         return False
     new_day = timezone.localdate(typed["starts_at"])
     is_postponed = new_day > max(timezone.localdate(stored.starts_at), timezone.localdate())

@@ -37,7 +37,7 @@ class ProposedPostForm(PostForm):
         """Return why this form cannot be saved whatever is typed into it, or an empty string."""
         if cls.proposal is None:
             return str(accepting.GONE)
-        if cls.only_kind is None or cls.only_kind.name != cls.proposal.kind:
+        if cls.kind.name != cls.proposal.kind:
             return gettext(
                 "The author has made it another kind of post, so nothing was saved. Open the proposal again."
             )
