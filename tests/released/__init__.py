@@ -1,7 +1,9 @@
-"""Tests that everything from earlier releases keeps working.
+"""Tests that programs which follow the user documents keep working, and that the data of every release still opens.
 
-`surface.txt` lists everything that users and programs rely on in any release. Each archive is a backup made by a
-release. The commit of 1.1.0 still called itself 1.0.0, and so does the manifest of its archive.
+`surface.txt` lists what the releases have promised, such as URLs, the API, commands, variables and file formats. Python
+names and the fields of forms are not promised, and of the desk's URLs only those in `surface.DESK_PATHS` are.
+
+Each archive is a backup made by a release. The commit of 1.1.0 still called itself 1.0.0, and so does its manifest.
 `member_lists/` has untidy files that a release has imported. `1.7.0.portal` is a trial's file, as
 `tests/journeys/test_day_one.py` downloads it.
 
