@@ -81,9 +81,9 @@ class ForApplication(Access):
         return "applications:colleagues", self.organisation.pk
 
     @property
-    def work_page(self) -> tuple[str, int]:
-        """Return the URL name and argument of the application's status page, where a user goes after gaining access."""
-        return "applications:detail", self.organisation.pk
+    def welcome_url(self) -> str:
+        """Return the URL path of the application's status page."""
+        return reverse("applications:detail", args=[self.organisation.pk])
 
 
 class ColleagueQuerySet(models.QuerySet["Colleague"]):

@@ -42,7 +42,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_righ
 from cluster_portal.desk.rows import SEARCHED, Source, Urgency, search
 
 QUERY_LENGTH = 100
-# Redirects for pages that were merged into others: {URL prefix below the desk's root: URL name of the target}.
+# Redirects from Django's own admin pages to ours: {URL prefix below the desk's root: URL name of the target}.
 REDIRECTS: dict[str, str] = {}
 # Functions that take the site and return the URL patterns of pages outside the model admins (see `contents.py`).
 PAGES: list[Callable[["CoordinatorSite"], list[URLPattern]]] = []
