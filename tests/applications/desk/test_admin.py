@@ -263,8 +263,10 @@ def test_who_sets_rules_alone_sees_until_when_votes_run_and_not_whose(desk, appl
 def test_a_new_rule_is_read_in_plain_words_before_it_holds(desk, founders):
     address = reverse("admin:applications_decisionrule_add")
     typed = {
+        "admitting_body": "founders",
+        "way": "email",
         "quorum": "2/3",
-        "approves_by": "51/100",
+        "approves_by": "more_than_half",
         "voting_days": 21,
         "objection_hours": 12,
         "reminder_days": "5, 2",
@@ -351,10 +353,11 @@ def test_a_rule_of_other_shares_can_be_kept_and_is_told_to_who_has_not_seen_it(d
     ],
 )
 def test_reminder_days_that_cannot_be_are_refused_in_one_sentence(desk, founders, days, sentence):
-    typed = {"quorum": "1/2", "approves_by": "two_thirds", "voting_days": 10, "objection_hours": 24}
-    page = desk.post(reverse("admin:applications_decisionrule_add"), {**typed, "reminder_days": days})
+    address = reverse("admin:applications_decisionrule_add")
+    typed = filled_in(desk.get(address), "voting_days") | {"voting_days": 10}
+    page = desk.post(address, {**typed, "reminder_days": days})
     assert page.context["form"].errors == {"reminder_days": [sentence]}
-    page = desk.post(reverse("admin:applications_decisionrule_add"), {**typed, "reminder_days": "9, 1"})
+    page = desk.post(address, {**typed, "reminder_days": "9, 1"})
     assert page.context["form"].errors == {}
 
 

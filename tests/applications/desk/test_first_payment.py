@@ -181,10 +181,11 @@ def test_the_page_needs_no_class_if_the_size_gives_one(application, desk):
     assert books(application)[1] == ("yearly", 2026, 2400, 0)
 
 
-def test_a_class_that_a_program_omits_leaves_a_task(application, desk):
+def test_staff_who_see_no_fees_leave_a_task_to_choose_the_class(application):
     FeeClass.objects.create(name_lt="Dideli", amount=2400)
-    desk.post(url(application, "admit"), {"paid": "0"})
-    assert "mokesčio grupę" in Task.objects.get().text
+    colleague = factories.person(is_staff=True, desk_areas=["applications"])
+    take(browser_of(colleague), application, "admit")
+    assert Task.objects.filter(text__contains="mokesčio grupę").count() == 1
 
 
 def test_a_returning_member_keeps_its_class_unless_another_is_chosen(application, desk, former):

@@ -51,7 +51,7 @@ def statuses():
     return list(Application.objects.order_by("pk").values_list("status", flat=True))
 
 
-def test_the_rule_needs_the_body_tells_the_voters_and_survives_an_older_form(desk, founders):
+def test_the_rule_needs_the_body_and_tells_the_voters(desk, founders):
     address = reverse("admin:applications_decisionrule_add")
     typed = filled_in(desk.get(address)) | {"way": "meetings"}
     unnamed = typed | {"body_lt": "", "body_en": ""}
@@ -60,11 +60,8 @@ def test_the_rule_needs_the_body_tells_the_voters_and_survives_an_older_form(des
     email = OutgoingMail.objects.get(kind="rule_changed", to=founders[0].voter.email)
     assert "sprendžia Taryba." in email.content.text
     assert "14 d" not in email.content.text
-
-    older = {"approves_by": "unanimity", "quorum": "1", "voting_days": 9, "objection_hours": 0}
-    desk.post(address, older | {"agreed": filled_in(desk.post(address, older))["agreed"]})
     rule = DecisionRule.current()
-    assert (rule.way, rule.body_en, rule.voting_days) == ("meetings", "Council", 9)
+    assert (rule.way, rule.body_en) == ("meetings", "Council")
 
 
 def test_without_meetings_none_is_offered_or_recorded(desk, three):

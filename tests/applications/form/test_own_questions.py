@@ -89,13 +89,15 @@ def test_an_overlong_answer_or_a_bad_file_loses_nothing(draft, names):
 
 
 def test_a_document_is_kept_replaced_and_removed_but_not_by_the_autosave(draft, names):
+    def remove():
+        return {f"{names['document']}-clear": draft.attachments.get().pk}
+
     answer_all(draft, names)
-    remove = {f"{names['document']}-clear": "on"}
     assert save_section(draft, "questions", {}).status_code == 302
-    save_section(draft, "questions", remove | {names["document"]: pdf("naujas.pdf")})
-    save_section(draft, "questions", remove | {"keep": "1", names["text"]: "Gama"})
+    save_section(draft, "questions", remove() | {names["document"]: pdf("naujas.pdf")})
+    save_section(draft, "questions", remove() | {"keep": "1", names["text"]: "Gama"})
     assert (values(draft)[0], draft.attachments.get().name) == ("Gama", "naujas.pdf")
-    save_section(draft, "questions", remove | {"later": "1"})
+    save_section(draft, "questions", remove() | {"later": "1"})
     assert not draft.attachments.exists()
 
 

@@ -65,7 +65,7 @@ def test_applications_are_filtered_by_date_once_their_days_differ(desk, founders
     assert (menu.chosen, menu.clear_url) == ("April 2020", "?")
 
 
-def test_each_action_has_a_button_that_does_what_the_released_fields_do(desk):
+def test_each_action_has_a_button_that_takes_it(desk):
     url = "/admin/news/post/?state=published"
     selected = {"_selected_action": factories.event().pk}
     page = markup(desk.get(url))

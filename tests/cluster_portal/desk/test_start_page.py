@@ -175,7 +175,7 @@ def test_every_source_has_an_icon_and_pages_that_exist():
         assert all([icon(source.icon), row.title, row.url, row.button_url]), source.name
 
 
-def test_a_source_with_only_the_released_arguments_is_shown(desk, monkeypatch):
+def test_a_source_with_only_the_required_arguments_is_shown(desk, monkeypatch):
     source = Source(
         "own", "Savi", lambda person: Member.objects.all(), "admin:members_member_change", hint="100% tikra"
     )

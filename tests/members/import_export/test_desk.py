@@ -23,6 +23,7 @@ from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
 from news.mail.emails import queue_invitations
 from tests.support import factories
+from tests.support.forms import filled_in
 from tests.support.markup import markup
 from tests.support.members.import_export import PAGE, cells_to_check, choose, download, press
 
@@ -153,7 +154,8 @@ def test_a_number_is_read_as_spreadsheets_write_it_unless_it_may_be_two(desk, ty
         assert [cell["hint"] for cell in outcome["cells"]] == [f"„{typed}“ nėra sveikasis skaičius."]
 
 
-def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_are_corrected(desk):
+def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_are_corrected(desk, monkeypatch):
+    monkeypatch.setattr("members.import_export.preview.CELLS_TO_CHECK_MAX", 2)
     rows = "".join(f"Narys {number};{factories.company_code(number)};\n" for number in range(3))
     page = choose(
         desk,
@@ -165,7 +167,7 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
         [6, "Įstojo", "„20200-01-01“ nėra data: rašykite taip – 2026-01-31.", "Paskutinis"],
         [6, "Įkūrimo metai", "Įrašykite metus nuo 1000 iki šių metų.", "Paskutinis"],
     ]
-    imported = desk.post(PAGE, {"import": page.context["seen"]}, follow=True)
+    imported = press(desk, page)
     assert imported.context["faults"] == faults
     assert Member.objects.count() == 4
     # The invalid row is still shown, so that it can be corrected.
@@ -173,6 +175,17 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
     # The corrected file is uploaded on the same page.
     fixed = choose(desk, "Pavadinimas;Įmonės kodas\nPaskutinis;301844044\n")
     assert "Importuoti 1 narį" in text(fixed)
+
+
+@pytest.mark.parametrize("state", [Upload.State.CHECKING, Upload.State.IMPORTING])
+def test_an_upload_that_version_1_0_0_left_waiting_is_imported_only_after_a_new_preview(desk, state):
+    choose(desk, "name\nUAB Alfa\n")
+    Upload.objects.update(state=state, outcome={})
+    matching = desk.get(PAGE)
+    press(desk, matching)
+    assert not Member.objects.exists()
+    press(desk, desk.post(PAGE, filled_in(matching) | {"match": ""}, follow=True))
+    assert Member.objects.get().name == "Alfa"
 
 
 def test_a_file_with_nothing_but_faults_imports_nothing(desk):

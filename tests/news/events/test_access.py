@@ -191,7 +191,8 @@ def test_a_person_of_two_members_chooses_for_which_one_people_come(alfa, beta, m
     url = link(meeting, "ona")
     assert client.post(url, {"names": "Jonas", "member": ""}).status_code == 422
     assert "(Beta)" in client.post(url, {"names": "Jonas", "member": beta.pk}, follow=True).text
-    client.post(url, {"names": "Rasa"})
+    assert client.post(url, {"names": "Rasa"}).status_code == 422
+    client.post(url, {"names": "Rasa", "member": alfa.pk})
     assert dict(meeting.registrations.values_list("name", "member")) == {"Jonas": beta.pk, "Rasa": alfa.pk}
 
 

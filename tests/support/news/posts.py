@@ -10,6 +10,7 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient
 from news.mail import emails
 from news.models import Post
+from tests.support.forms import filled_in
 from tests.support.uploads import encoded
 
 ADD = "/admin/news/post/add/"
@@ -47,3 +48,9 @@ def desk_url(post: Post, rest: str = "") -> str:
 
 def form_url(post: Post) -> str:
     return desk_url(post, "change/")
+
+
+def write_and_send(desk, url: str, text: str) -> None:
+    """Write an email on the page `url` to the people whom it proposes, and send it from its preview."""
+    preview_url = desk.post(url, filled_in(desk.get(url), "text_lt") | {"text_lt": text}).url
+    desk.post(preview_url, {"send": desk.get(preview_url).context["seen"]})
