@@ -66,7 +66,7 @@ def test_a_cluster_without_fees_proposes_none(tariff):
 def test_a_member_entered_at_the_desk_is_charged_only_if_it_joined_recently(client, coordinator, ago, is_charged):
     day = timezone.localdate() - ago
     client.force_login(coordinator)
-    data = {"name": "Naujokas", "kind": "company", "decision": "Nr. 3", "decided_on": day}
+    data = {"name": "Naujokas", "kind": "company", "language": "lt", "decision": "Nr. 3", "decided_on": day}
     client.post(reverse("admin:members_member_add"), data)
     assert charged(Member.objects.get()) == (first_fees(day) if is_charged else [])
 
