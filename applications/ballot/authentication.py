@@ -129,10 +129,10 @@ def _refuse_ended_application_link(request: HttpRequest, paper: BallotPaper, lin
             why = gettext("The applicant has withdrawn the application.")
         elif request.method == "POST" and paper.own_vote is None:
             why = VotingClosed().message
-        result = {}
-        if application.ballot.closed_at and not paper.hides_result:
-            result = {"ballot": application.ballot, "tally": application.ballot.tally()}
-        return _render_refusal_page(request, why, application=application, is_closed=True, **result)
+        ballot = application.ballot
+        if ballot.closed_at and not paper.hides_result:
+            return _render_refusal_page(request, why, application=application, ballot=ballot, tally=ballot.tally())
+        return _render_refusal_page(request, why, application=application, is_closed=True)
     if link.is_spent(application.ballot):
         has_no_vote = paper.founder in application.ballot.missing
         if has_no_vote:
