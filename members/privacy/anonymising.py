@@ -124,9 +124,14 @@ def _members_with_public_email_of(user: User) -> QuerySet[Member]:
 
 def erase_contact_from_emails(address: str) -> None:
     """Erase an address without an account from emails to others, with its names in members and applications."""
-    names: set[str] = set()
+    names = set()
     for model in Organisation.__subclasses__():
-        names.update(model._base_manager.filter(contact_email__iexact=address).values_list("contact_name", flat=True))
+        # Anybody can type any words into a draft, and no email has them.
+        organisations = model._base_manager.filter(~Q(status="draft"), contact_email__iexact=address)
+        for contact, name in organisations.values_list("contact_name", "name"):
+            # A firm that has no contact person often repeats its own name there.
+            if contact.casefold() not in name.casefold():
+                names.add(contact)
     erase_mentions(names, {address.lower()})
 
 

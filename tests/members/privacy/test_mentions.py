@@ -134,7 +134,19 @@ def test_forget_replaces_a_contact_persons_name_too(is_of_member):
     if is_of_member:
         factories.member(**contact)
     else:
-        factories.application(factories.person(), **contact)
+        factories.submitted(factories.person(), **contact)
     queue("Ona Jonaitė, ona@example.org", reply_to="ona@example.org")
     call_command("forget", "Ona@example.org", stdout=StringIO())
     assert (stored().subject, stored().content.reply_to) == (f"{ERASED}, {ERASED}", "")
+
+
+@pytest.mark.parametrize("is_draft", [False, True])
+def test_forget_takes_no_name_from_a_draft_nor_a_firms_own(is_draft):
+    contact = {"contact_name": "Baltijos staklės", "contact_email": "info@example.org"}
+    if is_draft:
+        factories.application(factories.person(), **contact)
+    else:
+        factories.member("UAB „Baltijos Staklės“", **contact)
+    queue("Baltijos staklės, info@example.org")
+    call_command("forget", "info@example.org", stdout=StringIO())
+    assert stored().subject == f"Baltijos staklės, {ERASED}"
