@@ -10,8 +10,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview
+from cluster_portal.identity.current import identity
 from cluster_portal.operations.retention import retention_days_by_rule
 from members.desk.steps.base import MemberStep, describe_last_day
 from members.desk.steps.founders import RevokeFounderStatus, describe_passing_obstacles
@@ -110,6 +112,8 @@ class StatusStep(MemberStep):
         if cls.status == Status.FORMER:
             if member.public_contact:
                 sentences.append(_("The name of its public contact person is erased for good."))
+            if member.is_founder and identity().body != FOUNDERS:
+                sentences.append(_("A readmission will not give it its seat back."))
             if member.photos.exists():
                 message = _("Its photographs are deleted after %(days)d days, unless it returns before then.")
                 sentences.append(message % {"days": retention_days_by_rule()[PHOTO_RULE]})

@@ -253,6 +253,7 @@ def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founder
     member = founders[1]
     voter = member.representatives.get(role="voter").user
     owner = member.representatives.create(user=factories.person(), role="owner").user
+    assert ("vietos neatgaus" in desk.get(step(member, "end")).text) != keeps_vote
     apply_step_by_kind(member, "end", reason="Išstojo")
     tell_of_voters()
     OutgoingMail.objects.all().delete()
