@@ -10,6 +10,7 @@ from applications.form.documents import DocumentField
 from applications.form.forms import SectionForm
 from applications.models import Application, FormQuestion
 from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, load_answers, own_answers_of
+from applications.workflow.joining import CHECK_ANSWER
 from cluster_portal.base.forms.editing import ShownStateField, copy_data_with_value, hash_field_values
 
 
@@ -28,6 +29,8 @@ class OwnQuestionsForm(SectionForm):
         for answer in own_answers_of(self.instance):
             self.answers[answer.question.field_name] = answer
             self.fields[answer.question.field_name] = self._build_field(answer)
+            if answer.is_for_other_words:
+                self.fields[answer.question.field_name].label = CHECK_ANSWER % {"question": answer.question}
         self.set_fields_required(not lenient)
         self.prompt_fields()
         self.names = [name for name in self.answers if not isinstance(self.fields[name], DocumentField)]

@@ -55,6 +55,7 @@ REGISTERED_ONLY_FIELDS = {"company_code", "legal_name", "municipality"}
 # An application that came as a letter needs only these, also when it is submitted again.
 REQUIRED_OF_LETTER = {"name", "kind", "contact_name", "contact_email"}
 CONFIRM = _("Please tick the confirmation.")
+CHECK_ANSWER = _("The question has changed, so check your answer: %(question)s")
 NAME_SPEAKER = _("Enter who says the sentence for the announcement.")
 
 
@@ -93,8 +94,7 @@ def missing_field_errors(application: Application, own_answers: list[OwnAnswer] 
         if answer.question.is_required and not answer.value:
             missing[answer.question.field_name] = gettext("Not answered: %(question)s") % {"question": answer.question}
         elif answer.is_for_other_words:
-            message = gettext("The question has changed, so check your answer: %(question)s")
-            missing[answer.question.field_name] = message % {"question": answer.question}
+            missing[answer.question.field_name] = CHECK_ANSWER % {"question": answer.question}
     if not application.consented_at:
         missing["consent"] = str(CONFIRM)
     return missing

@@ -112,7 +112,13 @@ class RecordAnswer(ApplicationStep):
         return files
 
     def preview(self) -> Preview:
-        return Preview([_("The status becomes “%(status)s” again.") % {"status": Status.SUBMITTED.label}])
+        return Preview(
+            [
+                _("The answer is filed under this question: %(question)s")
+                % {"question": self.record.information_request},
+                _("The status becomes “%(status)s” again.") % {"status": Status.SUBMITTED.label},
+            ]
+        )
 
 
 class RemoveRecordedFiles(Step[Application]):

@@ -117,6 +117,10 @@ def test_the_only_button_of_a_section_says_who_will_read_the_change(asked, secti
     assert not page.xpath("//form[@data-keeps]")
 
 
+def test_the_coordinator_sees_the_question_whose_answer_she_records(asked, desk):
+    assert ISO in desk.get(url(asked, "record_answer")).text
+
+
 def test_the_desk_is_told_what_an_incomplete_application_lacks(asked, desk):
     Application.objects.update(motivation="")
     page = desk.post(url(asked, "record_answer"), {"answer": "Turi."})

@@ -130,6 +130,7 @@ def test_an_answer_to_a_reworded_question_is_kept_but_not_sent_until_it_is_saved
     FormQuestion.objects.update(label_lt="Ar turite skolų?")
     [(_url, message)] = submit(draft).context["missing"]
     assert message == "Klausimas pakeistas, todėl patikrinkite atsakymą: Ar turite skolų?"
+    assert message in browser_of(draft.applicant).get(f"/prasymai/{draft.pk}/questions/").text
     save_section(draft, "questions", {})
     assert submit(draft).status_code == 302
     assert values(draft) == ["Taip"]
