@@ -261,6 +261,11 @@ class Readmission(ChargesReadmissionFees, StatusStep):
             reasons += describe_passing_obstacles(self.record)
         return reasons
 
+    def describe_missing_email(self) -> list[str]:
+        if self.record.loses_seat_on_return and _emails_voters(self.record):
+            return []
+        return super().describe_missing_email()
+
     def take(self, by: User) -> str:
         # A voter who is the contact person becomes an editor when the seat ends.
         with alerting_on_self_granted_access(by):

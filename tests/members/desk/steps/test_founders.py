@@ -14,6 +14,7 @@ from applications.models import Status
 from applications.workflow import voting
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
+from members.desk.steps.base import NO_ADDRESS
 from members.models import Member, User
 from members.people.represented import members_represented_by
 from members.people.voters import create_voter
@@ -272,3 +273,14 @@ def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founder
     welcomed = [mail for mail in OutgoingMail.objects.all() if mail.subject.startswith("Vėl klasteryje")]
     assert {mail.to for mail in welcomed} == {recipient.email for recipient in preview.addressed}
     assert any("vėl gali balsuoti" in mail.text for mail in OutgoingMail.objects.all()) == keeps_vote
+
+
+def test_a_readmission_tells_the_voters_of_the_lost_seat_as_its_preview_says(desk, settings, founders):
+    settings.ADMITTING_BODY = "board"
+    apply_step_by_kind(founders[1], "end", reason="Išstojo")
+    OutgoingMail.objects.all().delete()
+    assert str(NO_ADDRESS) not in desk.get(step(founders[1], "readmit")).text
+    desk.post(step(founders[1], "readmit"))
+    tell_of_voters()
+    told = OutgoingMail.objects.filter(kind="voters_changed").values_list("to", flat=True)
+    assert sorted(told) == sorted(founder.voter.email for founder in founders)
