@@ -417,3 +417,4 @@ def test_the_link_and_the_page_of_a_withdrawn_application_say_so(client, applica
     assert "Pareiškėjas prašymą atsiėmė." in by_link.text
     assert "Pareiškėjas prašymą atsiėmė." in by_log_in.text
     assert "Ilgas komentaras" in by_log_in.text
+    assert "Prisijungti ir" not in by_log_in.text
