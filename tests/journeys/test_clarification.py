@@ -28,7 +28,7 @@ def test_an_applicant_clarifies_and_those_who_decide_see_the_difference(person, 
     phone.get_by_role("button", name="Veikla").click()
     expect(phone.locator("main .notice")).to_contain_text("Kam skirtos detalės?")
     phone.get_by_label("Ką veikia Jūsų organizacija?").fill("Gaminame tikslias detales laivams.")
-    phone.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()
+    phone.get_by_role("button", name="Išsaugoti ir rodyti koordinatoriui").click()
     expect(phone.get_by_label("Jūsų atsakymas")).to_have_value("Laivams; pataisėme ir santrauką.")
     phone.get_by_role("button", name="Siųsti atsakymą").click()
     expect(phone.locator("main")).to_contain_text("Jūsų atsakymas išsiųstas")

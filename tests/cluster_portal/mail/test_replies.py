@@ -29,6 +29,7 @@ from news.models import CallAnswer, Post
 from tests.support import factories
 from tests.support.applications import questions
 from tests.support.desk_pages import waits
+from tests.support.forms import filled_in
 from tests.support.members.privacy import downloaded
 from tests.support.news.registrations import register
 
@@ -148,7 +149,9 @@ def test_the_contact_persons_download_gains_nothing(desk, coordinator, applicant
     event = factories.event()
     register(event, "ona")
     emails.email_account_created(applicant)
-    desk.post(reverse("admin:news_post_write", args=[event.pk]), {"text": "Ačiū."})
+    form = reverse("admin:news_post_write", args=[event.pk])
+    desk.post(form, filled_in(desk.get(form), "subject_lt") | {"text_lt": "Ačiū."})
+    send_mailing(Mailing.objects.get(), coordinator)
     OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
     assert [reply_to(mail) for mail in OutgoingMail.objects.filter(confidential=False)] == [coordinator.email] * 2
     data, _pdf = downloaded(desk)
