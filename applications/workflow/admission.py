@@ -12,6 +12,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Status
+from applications.questions.member_hooks import why_cannot_change_founder_status
 from applications.terms import Progress, amount_to_ask, may_have_paid, papers_stage_at_admission
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
@@ -80,6 +81,10 @@ def admit(
     if message := why_cannot_join_on(application, joined_on):
         raise Refused(message)
     member = build_unsaved_member(application, corrections)
+    # A former founder returns without that status, which an open written vote may still count on.
+    former_founder = Member.objects.filter(pk=member.pk, is_founder=True).first()
+    if former_founder and (message := why_cannot_change_founder_status(former_founder)):
+        raise Refused(message)
     member.joined_on = joined_on
     # These must be asked while a returning member is still stored as a former one.
     first_fees = first_fees_of(application, member, fee_class)

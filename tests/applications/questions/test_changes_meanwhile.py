@@ -8,10 +8,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications import tasks
-from applications.exceptions import NotEntitled
+from applications.exceptions import NotEntitled, Refused
 from applications.questions.permissions import may_read_question
 from applications.questions.workflow import cancel_question
 from applications.workflow import voting
+from applications.workflow.admission import admit
 from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail import delivery, outbox
 from cluster_portal.mail.roles import check_unsent_emails
@@ -216,3 +217,17 @@ def test_a_former_board_member_is_not_readmitted_into_a_vote_of_the_board(desk, 
     desk.post(reverse("admin:members_member_step", args=[member.pk, "readmit"]))
     member.refresh_from_db()
     assert member.status == "former"
+
+
+def test_an_application_brings_no_former_board_member_into_its_open_vote(applicant, coordinator, founders, settings):
+    settings.ADMITTING_BODY = "board"
+    question = opened(coordinator, electorate="founders")
+    member = founders[4]
+    member.company_code = factories.company_code(1)
+    member.save()
+    apply_step_by_kind(member, "end", reason="Išstojo")
+    application = factories.approved(applicant, coordinator, founders, company_code=member.company_code)
+    with pytest.raises(Refused):
+        admit(application, coordinator)
+    closed(question)
+    assert admit(application, coordinator).member == member
