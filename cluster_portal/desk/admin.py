@@ -459,7 +459,8 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         preview = None
         if not obstacles:
             try:
-                if not wants_preview and step.is_valid():
+                # A preview is validated too, because that renews the hidden fields before the page shows them.
+                if step.is_valid() and not wants_preview:
                     return self._take_step(request, step)
                 preview = step.preview()
             except StepRefused as refusal:
