@@ -166,14 +166,13 @@ def _change_amounts_and_notify(member: Member, amounts: dict[Fee, Decimal], by: 
 def notify_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
-    Fees without a notice count only if staff who see fees have decided about this ending. They never do if it undoes a
-    readmission. The caller must hold the ledger's lock.
+    Fees without a notice count too, unless the ending undoes a readmission. The caller must hold the ledger's lock.
 
     The debt has its own email, because editors and staff without the area “Fees” can read the one about the membership.
     """
     ending = _membership_endings(member.pk)[0]
     owed = collectable_fees()
-    if ending.lowered_fees is None or readmission_undone_by(member.pk, ending.day):
+    if readmission_undone_by(member.pk, ending.day):
         owed = sent_fees_and_debts()
     fees = list(owed.filter(member=member).prefetch_related("notices"))
     lowered = _amounts_before_ending(ending)
@@ -258,15 +257,13 @@ def update_notices_for_departure(member: Member, by: User | None = None) -> None
         notices.notify_of_new_amounts(member, changed, by or require_not_none(changed[0].notice).issued_by)
 
 
-def apply_departure_fee_choice(departure: Departure, leaves_on: date, by: User | None) -> None:
-    """Apply the choice that was stored with a departure, now that the membership has ended.
+def apply_departure_fee_choice(departure: Departure, leaves_on: date, by: User) -> None:
+    """Apply the choice that was stored with a departure, or else the usual one, now that the membership has ended.
 
     The choice holds for all years after the membership. Any other fee that was added or changed since then stays owed,
     because the coordinator did not decide about that amount. The caller must hold the ledger's lock.
     """
-    decision = departure.about_fees
-    if not decision or by is None:
-        return
+    decision = departure.about_fees or {"choice": OnLeaving.KEEP, "amounts": {}}
     fees = fees_affected_by_leaving(departure.member, leaves_on)
     decided = [
         fee

@@ -49,11 +49,12 @@ def lowered_by_departure_filter() -> Exists:
         "about_fees", Value("amounts"), fee_key, function="jsonb_extract_path_text", output_field=TextField()
     )
     is_unchanged = Q(Exact(seen_amount, Cast(OuterRef("amount"), TextField())))
-    is_dropped = _leaves_before_month_filter(month=1) & ~Q(about_fees__choice=OnLeaving.KEEP_ALL)
+    drops_later_years = Q(about_fees__isnull=True) | ~Q(about_fees__choice=OnLeaving.KEEP_ALL)
+    is_dropped = _leaves_before_month_filter(month=1) & drops_later_years
     is_cut = _leaves_before_month_filter(month=12) & Q(about_fees__choice=OnLeaving.MONTHS)
     is_waived = Q(about_fees__choice=OnLeaving.WAIVE)
-    decided = Departure.objects.waiting().filter(member=OuterRef("member"), about_fees__isnull=False)
-    return Exists(decided.filter(is_dropped | (is_unchanged & (is_cut | is_waived))))
+    departures = Departure.objects.waiting().filter(member=OuterRef("member"))
+    return Exists(departures.filter(is_dropped | (is_unchanged & (is_cut | is_waived))))
 
 
 def _leaves_before_month_filter(month: int) -> Q:

@@ -46,7 +46,8 @@ def end_due_memberships() -> int:
                     reason=departure.confirmed_reason,
                     ending=MembershipStep.Ending.LEFT,
                 )
-                apply_departure_fee_choice(departure, require_not_none(departure.confirmed_day), departure.confirmed_by)
+                leaves_on = require_not_none(departure.confirmed_day)
+                apply_departure_fee_choice(departure, leaves_on, require_not_none(departure.confirmed_by))
                 notify_of_remaining_debt(departure.member)
                 ended += 1
     return ended

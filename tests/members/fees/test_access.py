@@ -11,6 +11,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import end_due_memberships
 from members.fees import ledger
 from members.fees.access import amount_on_leaving
+from members.fees.notices import fees_awaiting_first_notice
 from members.models import Departure, Fee, Member
 from tests.support import factories
 from tests.support.fees import factories as fees
@@ -77,10 +78,26 @@ def test_charging_the_months_sends_a_new_notice_and_drops_later_years(client, fe
     assert ledger.balance(fee.member) == fee.notice.to_pay == 50
 
 
-def test_without_an_answer_the_fee_stays_owed(client, fee):
-    later = fees.fee(fee.member, year=2025)
-    client.post(end_url(fee), ENDING)
-    assert outcome(fee) == outcome(later) == ("former", 600)
+@pytest.mark.parametrize("days_ahead", [0, 10])
+def test_staff_who_see_no_fees_drop_the_later_years_too(client, fee, days_ahead):
+    day = timezone.localdate() + timedelta(days=days_ahead)
+    later = fees.fee(fee.member, year=day.year + 1)
+    client.force_login(factories.person(is_staff=True, desk_areas=["members"]))
+    client.post(end_url(fee), {"day": day, "reason": "Išeina", "ending": "left"})
+    assert list(fees_awaiting_first_notice()) == [fee]
+    let_the_day_come()
+    assert outcome(fee) == ("former", 600)
+    assert outcome(later) == ("former", 0)
+
+
+@pytest.mark.parametrize(("year", "choice"), [(2023, "keep"), (2023, "months"), (2025, "months"), (2025, "waive")])
+def test_amounts_that_a_preview_has_shown_are_accepted_at_the_first_confirmation(client, fee, year, choice):
+    fees.fee(fee.member, year=year)
+    typed = {**ENDING, "day": "2024-01-01", "open_fees": choice, "_preview": ""}
+    page = client.post(end_url(fee), {**filled_in(client.get(end_url(fee)), "reason"), **typed})
+    assert not page.context["step"].errors
+    client.post(end_url(fee), filled_in(page, "reason"))
+    assert outcome(fee) == ("former", 0)
 
 
 def test_the_preselected_answer_drops_only_the_years_after_the_membership(client, fee):
