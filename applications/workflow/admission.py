@@ -64,7 +64,7 @@ def admit(
     application as it was voted on. `texts` is for the post, which by default has the applicant's quotation.
     `joined_on` is the first day of membership, and `paid` is money that arrived on `paid_on`. Both days default to
     today. If an entry fee may have come and `paid` is None, the staff get a task to check the bank. `fee_class`
-    becomes the member's class of fee.
+    is the class of its first fees.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
@@ -106,9 +106,6 @@ def admit(
             "Before you send a payment notice, check whether %(name)s has paid the entry fee of %(amount)s."
         )
         add_task(member, task, {"name": member, "amount": euros(entry_fee)}, DeskArea.FEES, DeskArea.MEMBERS)
-    if first_fees.is_class_guessed:
-        task = gettext_lazy("Before you send a payment notice, choose the class of %(name)s and check its fee.")
-        add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
     set_status(
         application,

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.money import euros
-from members.models import FeeClass, FeeSettings
+from members.models import Billing, FeeClass, FeeSettings, Member
 
 EXAMPLE_ENTRY_FEE = Decimal(150)
 
@@ -120,6 +120,15 @@ def class_for_employee_count(employees: int | None, classes: Sequence[FeeClass])
     if not reached:
         return None
     return reached[max(reached)]
+
+
+def store_class_unless_by_size(member: Member, fee_class: FeeClass) -> None:
+    """Keep for later years the class that was chosen for a member which had none.
+
+    A class by size is not kept, because it would override the member's number of employees once that is known.
+    """
+    if fee_class.from_employees is None:
+        Billing.objects.update_or_create(member=member, defaults={"fee_class": fee_class})
 
 
 def classes_without_english() -> QuerySet[FeeClass]:

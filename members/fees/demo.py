@@ -156,7 +156,7 @@ class ExampleLedger:
         for proposal in suggest_yearly_fees(members, year):
             member = proposal.member
             joined_on = require_not_none(member.joined_on)
-            its_fees = [proposal.as_fee(proposal.amount)]
+            its_fees = [proposal.as_fee(require_not_none(proposal.amount))]
             if joined_on.year == year or member.slug == NEWCOMER:
                 its_fees.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=EXAMPLE_ENTRY_FEE))
             for fee in its_fees:

@@ -7,14 +7,19 @@ from django.db.models import OuterRef, Q, QuerySet
 from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.desk.permissions import DeskArea
 from members.fees import ledger
+from members.fees.classes import store_class_unless_by_size
 from members.fees.yearly_amounts import SuggestedFee, suggest_yearly_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, Member, MembershipStep
+from members.staff_tasks import add_task
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
 ENTRY_FEE_CHARGED_WITHIN = timedelta(days=90)
+CHOOSE_FEE = gettext_lazy("Choose the fee of “%(member)s” for %(year)s. Open that year’s fees and calculate them.")
 
 
 def exempt_from_entry_fee(
@@ -48,10 +53,11 @@ class FirstFees:
 
         `stated_size` is the number of employees in the member's application. A day of joining also counts as recent if
         it is near `entered_on`, the day on which the joining was first entered. `asked_entry_fee` replaces the amount
-        in the settings, and `fee_class` becomes the member's class.
+        in the settings, and `fee_class` is the class that the coordinator has chosen.
         """
         self.member = member
         self.fee_class = fee_class
+        self.stated_size = stated_size
         self.entry_fee: Fee | None = None
         self.suggested_fees: list[SuggestedFee] = []
         # A returning member can already have yearly fees for these years. They stay as they are.
@@ -78,8 +84,8 @@ class FirstFees:
 
     @cached_property
     def fees(self) -> list[Fee]:
-        """The new fees, with the entry fee first. `charge` saves them."""
-        yearly = [proposal.as_fee(proposal.amount) for proposal in self.suggested_fees]
+        """The new fees, with the entry fee first. `charge` saves them. Without a class there is no yearly fee."""
+        yearly = [one.as_fee(one.amount) for one in self.suggested_fees if one.amount is not None]
         if self.entry_fee:
             return [self.entry_fee, *yearly]
         return yearly
@@ -90,14 +96,15 @@ class FirstFees:
         return next((fee for fee in [*self.fees, *self.existing] if fee.amount), None)
 
     @property
-    def is_class_guessed(self) -> bool:
-        return any(proposal.is_guess for proposal in self.suggested_fees)
+    def undecided_years(self) -> list[int]:
+        """The years whose fee is left for “Calculate the fees”, because no rule gives the member a class."""
+        return [proposal.year for proposal in self.suggested_fees if proposal.fee_class is None]
 
     def is_anything_owed(self, paid: Decimal) -> bool:
         """Return whether the fees exceed `paid` and any overpayment of a returning member. Ask before `charge`."""
         if self.member.pk:
             paid -= min(ledger.balance(self.member), ZERO)
-        return sum(fee.amount for fee in self.fees) > paid
+        return bool(self.undecided_years) or sum(fee.amount for fee in self.fees) > paid
 
     def describe_fees(self) -> list[str]:
         """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""
@@ -106,12 +113,13 @@ class FirstFees:
         if self.entry_fee:
             sentences.append(charged % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
         for proposal in self.suggested_fees:
-            fee = proposal.as_fee(proposal.amount)
-            explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
-            sentences.append(charged % {"fee": fee.title, "amount": explained})
-        if self.is_class_guessed:
-            sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
-        elif sentences:
+            if proposal.amount is None:
+                message = _("Its class is not known, so you choose its fee for %(year)s under “Calculate the fees”.")
+                sentences.append(message % {"year": proposal.year})
+            else:
+                explained = f"{euros(proposal.amount)} ({'; '.join(proposal.reasons)})"
+                sentences.append(charged % {"fee": proposal.as_fee(proposal.amount).title, "amount": explained})
+        if self.fees:
             sentences.append(_("No payment notice is sent yet, and you can change the amounts under “Fees”."))
         for fee in self.existing:
             message = _("It has this fee already, which stays as it is: %(fee)s, %(amount)s.")
@@ -122,10 +130,20 @@ class FirstFees:
 
     def charge(self) -> None:
         """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
-        if self.fee_class:
+        this_year = timezone.localdate().year
+        if self.fee_class and suggest_yearly_fees([self.member], this_year, self.stated_size)[0].fee_class:
+            # The coordinator has overruled the member's size or its earlier class.
             Billing.objects.update_or_create(member=self.member, defaults={"fee_class": self.fee_class})
+        elif self.fee_class:
+            store_class_unless_by_size(self.member, self.fee_class)
         if fees := self.fees:
             ledger.charge_fees(fees)
+        for year in self.undecided_years:
+            # The to-do list asks by itself only for the current year's fees.
+            if year != this_year:
+                add_task(
+                    self.member, CHOOSE_FEE, {"member": self.member, "year": year}, DeskArea.FEES, DeskArea.MEMBERS
+                )
 
 
 def day_readmission_first_entered(member: Member) -> date:

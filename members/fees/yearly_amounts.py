@@ -41,9 +41,8 @@ class SuggestedFee:
 
     member: Member
     year: int
-    fee_class: FeeClass
-    # Whether no class fits the member, so that it got the first one.
-    is_guess: bool
+    # This is None if no rule gives the member a class. The coordinator then chooses the amount.
+    fee_class: FeeClass | None
     # The number of employees. It is None if it is unknown or has no bearing on the class.
     employees: int | None
     # Whether the class depends on a number of employees that is unknown.
@@ -56,9 +55,14 @@ class SuggestedFee:
         return months_to_charge(self.member.joined_on, self.year)
 
     @property
-    def amount(self) -> Decimal:
+    def amount(self) -> Decimal | None:
+        if self.fee_class is None:
+            return None
+        return self.amount_in(self.fee_class)
+
+    def amount_in(self, fee_class: FeeClass) -> Decimal:
         """Return the class's yearly fee, or its share for a member that joined during the year."""
-        return prorate_amount(self.fee_class.amount, self.months_charged)
+        return prorate_amount(fee_class.amount, self.months_charged)
 
     def as_fee(self, amount: Decimal) -> Fee:
         return Fee(member=self.member, year=self.year, kind=Fee.Reason.YEARLY, amount=amount)
@@ -66,14 +70,15 @@ class SuggestedFee:
     @property
     def reasons(self) -> list[str]:
         """Return short phrases that explain the amount."""
-        reasons = [str(self.fee_class)]
+        reasons = []
+        if self.fee_class:
+            reasons.append(str(self.fee_class))
         if self.employees is not None:
             message = ngettext("%(count)d employee", "%(count)d employees", self.employees)
             reasons.append(message % {"count": self.employees})
         if self.months_charged < MONTHS:
-            message = _("joined on %(day)s: %(months)d/12 of %(amount)s")
-            facts = {"day": short_date(self.member.joined_on), "months": self.months_charged}
-            reasons.append(message % {**facts, "amount": euros(self.fee_class.amount)})
+            message = _("joined on %(day)s: %(months)d/12 of the yearly fee")
+            reasons.append(message % {"day": short_date(self.member.joined_on), "months": self.months_charged})
         if self.last_year:
             reasons.append(_("previous year: %(amount)s") % {"amount": euros(self.last_year)})
         elif self.last_year is not None:
@@ -85,7 +90,7 @@ class SuggestedFee:
         doubts = []
         if self.lacks_size:
             doubts.append(_("Number of employees unknown"))
-        elif self.is_guess:
+        elif self.fee_class is None:
             doubts.append(_("No class has been chosen"))
         if self.leaves_on:
             doubts.append(_("Leaves from %(day)s") % {"day": short_date(self.leaves_on)})
@@ -117,9 +122,9 @@ def suggest_yearly_fees(
 ) -> list[SuggestedFee]:
     """Return a suggested fee for each of these members, which may be unsaved. Nothing is written.
 
-    The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
-    is empty if the cluster has no classes. `stated_size` is the number of employees in an application, which is newer
-    than a returning member's yearly figures. `chosen_class` is a choice that is not stored yet.
+    The class is the one that was chosen for the member, or else the one for its size. The list is empty if the
+    cluster has no classes. `stated_size` is the number of employees in an application, which is newer than a returning
+    member's yearly figures. `chosen_class` is a choice that is not stored yet.
     """
     classes = list(FeeClass.objects.all())
     if not classes:
@@ -145,13 +150,11 @@ def suggest_yearly_fees(
             employees = stated_size
         elif goes_by_size:
             employees = reported_sizes.get(member.pk, member.employees)
-        fee_class = fee_class or class_for_employee_count(employees, classes)
         suggestions.append(
             SuggestedFee(
                 member=member,
                 year=year,
-                fee_class=fee_class or classes[0],
-                is_guess=fee_class is None,
+                fee_class=fee_class or class_for_employee_count(employees, classes),
                 employees=employees,
                 lacks_size=goes_by_size and employees is None,
                 last_year=earlier_amounts.get(member.pk),

@@ -105,7 +105,7 @@ class ChangeBilling(Step[Member]):
         sentences = []
         for fee in yearly.filter(year__gte=timezone.localdate().year):
             [suggested] = suggest_yearly_fees([self.record], fee.year)
-            if not suggested.is_guess and suggested.amount != fee.amount:
+            if suggested.amount is not None and suggested.amount != fee.amount:
                 sentences.append(
                     message % {"fee": fee.title, "amount": euros(fee.amount), "new": euros(suggested.amount)}
                 )

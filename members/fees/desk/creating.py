@@ -13,41 +13,58 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.forms.editing import copy_data_with_value
-from cluster_portal.base.money import CENT, ZERO, AmountField, euros, format_amount
+from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
+from members.fees.classes import classes_with_employee_ranges, store_class_unless_by_size
 from members.fees.desk.base import YEARS, YearStep, year_url
 from members.fees.special_amounts import find_special_amounts
 from members.fees.yearly_amounts import SuggestedFee, members_without_yearly_fee, suggest_yearly_fees
 from members.models import Fee, FeeClass, Member, User
 
+# This choice stands for last year's special amount. Each other choice is the primary key of a class.
+AS_LAST_YEAR = "last"
+
 
 class CreateYearlyFees(YearStep):
-    """The step that gives each active member its yearly fee. It has a field `amount_<pk>` for each member."""
+    """The step that gives each active member its yearly fee.
+
+    Each member has a field `amount_<pk>`. If no rule gives its amount, that field is empty, and `choice_<pk>` offers
+    the likely ones.
+    """
 
     title = gettext_lazy("Calculate the fees")
     button = gettext_lazy("Save the fees")
     stale = gettext_lazy(
-        "The list of members without a fee has changed, so nothing was saved. Check it and save again."
+        "The members without a fee or the classes have changed, so nothing was saved. Check it and save again."
     )
     template = "admin/members/fee/propose.html"
-    # The value of `_keep` is the primary key of the member whose field gets last year's amount.
-    preview_buttons = ("_preview", "_keep")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add a field with the proposed amount for each member, and fill in the amount that was just kept."""
         super().__init__(*args, **kwargs)
+        self.classes = {str(one.fee_class.pk): one for one in classes_with_employee_ranges()}
         for proposal in self.suggested_fees:
-            name = f"amount_{proposal.member.pk}"
-            self.fields[name] = AmountField(label=str(proposal.member), initial=proposal.amount, required=False)
+            pk = proposal.member.pk
+            amount = self.fields[f"amount_{pk}"] = AmountField(label=str(proposal.member), required=False)
             # A screen reader then reads the reasons for the amount, and its error if it has one.
-            self.fields[name].widget.attrs["aria-describedby"] = f"why-{proposal.member.pk} id_{name}_error"
-        for member_pk, amount in self.special_amounts.items():
-            if self.data.get("_keep") == str(member_pk):
-                name = f"amount_{member_pk}"
-                self.data = copy_data_with_value(self.data, name, format_amount(amount))
-                self.fields[name].widget.attrs["autofocus"] = True
+            amount.widget.attrs["aria-describedby"] = f"why-{pk} id_amount_{pk}_error"
+            if self._is_undecided(proposal):
+                self.fields[f"choice_{pk}"] = forms.ChoiceField(choices=self._choices(proposal), required=False)
+            else:
+                amount.initial = proposal.amount
+
+    def _is_undecided(self, proposal: SuggestedFee) -> bool:
+        return proposal.fee_class is None or proposal.member.pk in self.special_amounts
+
+    def _choices(self, proposal: SuggestedFee) -> list[tuple[str, str]]:
+        choices = [("", _("Decide later"))]
+        if proposal.member.pk in self.special_amounts:
+            amount = euros(self.special_amounts[proposal.member.pk])
+            choices.append((AS_LAST_YEAR, _("As last year – %(amount)s") % {"amount": amount}))
+        for key, one in self.classes.items():
+            if proposal.fee_class in (None, one.fee_class):
+                choices.append((key, f"{one} – {euros(proposal.amount_in(one.fee_class))}"))
+        return choices
 
     @cached_property
     def suggested_fees(self) -> list[SuggestedFee]:
@@ -59,18 +76,21 @@ class CreateYearlyFees(YearStep):
         return find_special_amounts(self.suggested_fees, self.year)
 
     @property
-    def rows(self) -> list[tuple[SuggestedFee, forms.BoundField, Decimal | None]]:
-        """Return each suggested fee with its field and last year's special amount. Those that have one come first."""
+    def rows(self) -> list[tuple[SuggestedFee, forms.BoundField, forms.BoundField | None]]:
+        """Return each suggested fee with its amount and its choice. The undecided come first, then the changed."""
         rows = []
-        for proposal in sorted(self.suggested_fees, key=lambda one: one.member.pk not in self.special_amounts):
-            member_pk = proposal.member.pk
-            rows.append((proposal, self[f"amount_{member_pk}"], self.special_amounts.get(member_pk)))
-        return rows
+        for proposal in self.suggested_fees:
+            choice = None
+            if self._is_undecided(proposal):
+                choice = self[f"choice_{proposal.member.pk}"]
+            rows.append((proposal, self[f"amount_{proposal.member.pk}"], choice))
+        return sorted(rows, key=lambda row: (row[2] is None, row[0].last_year in (None, row[0].amount)))
 
     def state(self) -> str:
-        """Return a checksum of the listed members, so that a changed list cannot silently drop a typed amount."""
-        listed = sorted(proposal.member.pk for proposal in self.suggested_fees)
-        return sha256(str(listed).encode()).hexdigest()
+        """Return a checksum of the members and their choices, so that nothing typed is dropped or changes its price."""
+        listed = sorted((one.member.pk, one.months_charged, self._is_undecided(one)) for one in self.suggested_fees)
+        prices = list(FeeClass.objects.values_list("pk", "amount"))
+        return sha256(str([listed, prices]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         if self.suggested_fees:
@@ -84,23 +104,38 @@ class CreateYearlyFees(YearStep):
         cleaned = super().clean()
         if self.errors:
             raise forms.ValidationError(_("Nothing was saved. Correct the amounts that are marked below."))
-        if all(amount is None for amount in cleaned.values()):
+        if all(self._decided_amount(proposal) is None for proposal in self.suggested_fees):
             raise forms.ValidationError(_("Enter an amount for at least one member."))
         return cleaned
+
+    def _chosen_class(self, proposal: SuggestedFee) -> FeeClass | None:
+        if chosen := self.classes.get(self.cleaned_data.get(f"choice_{proposal.member.pk}", "")):
+            return chosen.fee_class
+        return None
+
+    def _decided_amount(self, proposal: SuggestedFee) -> Decimal | None:
+        """Return the typed amount, or else the chosen one, or None if the decision is left for later."""
+        pk = proposal.member.pk
+        typed: Decimal | None = self.cleaned_data[f"amount_{pk}"]
+        if typed is not None:
+            return typed
+        if self.cleaned_data.get(f"choice_{pk}") == AS_LAST_YEAR:
+            return self.special_amounts[pk]
+        if fee_class := self._chosen_class(proposal):
+            return proposal.amount_in(fee_class)
+        return None
 
     def preview(self) -> Preview:
         sentences = [
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
         ]
-        if self.special_amounts:
-            sentences.append(
-                _("Last year’s exemptions and special amounts come first. They lapse unless you keep them.")
-            )
-        guesses = [proposal for proposal in self.suggested_fees if proposal.is_guess]
-        if guesses:
-            message = _("Members whose class is not known: %(count)d. They got the class “%(name)s”, so check them.")
-            sentences.append(message % {"count": len(guesses), "name": guesses[0].fee_class})
+        if undecided := sum(map(self._is_undecided, self.suggested_fees)):
+            message = _("Members whose amount you must decide: %(count)d. Choose one in the row, or type another.")
+            sentences.append(message % {"count": undecided})
+        lacks_class = any(proposal.fee_class is None for proposal in self.suggested_fees)
+        if lacks_class and any(one.fee_class.from_employees is None for one in self.classes.values()):
+            sentences.append(_("A class that does not depend on size also applies in later years."))
         undated = [proposal.member for proposal in self.suggested_fees if proposal.member.joined_on is None]
         if undated and self.year <= timezone.localdate().year:
             message = _("The whole year’s fee is proposed where the day of joining is not known: %(members)s.")
@@ -110,13 +145,19 @@ class CreateYearlyFees(YearStep):
     def take(self, by: User) -> str:
         fees = []
         for proposal in self.suggested_fees:
-            amount = self.cleaned_data[f"amount_{proposal.member.pk}"]
+            amount = self._decided_amount(proposal)
             if amount is not None:
                 fees.append(proposal.as_fee(amount))
+            fee_class = self._chosen_class(proposal)
+            if fee_class and proposal.fee_class is None:
+                store_class_unless_by_size(proposal.member, fee_class)
         ledger.charge_fees(fees)
         total = sum((fee.amount for fee in fees), ZERO)
         message = _("Fees saved: %(count)d, %(total)s in all. No notices have been sent for them yet.")
-        return message % {"count": len(fees), "total": euros(total)}
+        message %= {"count": len(fees), "total": euros(total)}
+        if left := len(self.suggested_fees) - len(fees):
+            message += " " + _("Members that have no fee yet: %(count)d.") % {"count": left}
+        return message
 
 
 class MemberWithStatusField(forms.ModelChoiceField):

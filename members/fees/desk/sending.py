@@ -26,7 +26,6 @@ from members.fees.mail.lookups import fee_emails_of_members
 from members.fees.mail.recipients import Payer, payer_of, payers_by_member
 from members.fees.notice_pdf import pdf_response
 from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
-from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 # A longer list of members is folded, so that the button stays in sight.
@@ -47,17 +46,6 @@ class MemberFeesToSend:
 
 def _describe_last_day(day: date) -> str:
     return _("Last day to pay: %(day)s") % {"day": date_format(day, "DATE_FORMAT")}
-
-
-def _describe_guessed_amounts(fees: list[Fee], year: int) -> list[str]:
-    """Return a sentence on the members without a class whose fee is still that of the first one, if there are any."""
-    amounts = {fee.member: fee.amount for fee in fees if fee.kind == Fee.Reason.YEARLY}
-    suggestions = suggest_yearly_fees(list(amounts), year)
-    members = [one.member for one in suggestions if one.is_guess and one.amount == amounts[one.member]]
-    if not members:
-        return []
-    message = _("Check the amounts of these members, whose size or class is not known: %(members)s.")
-    return [message % {"members": ", ".join(map(str, members))}]
 
 
 class SendNotices(YearStep):
@@ -128,7 +116,6 @@ class SendNotices(YearStep):
             message = _("Nobody gets notices by email at: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})
         sentences += self._describe_members_on_hold() + self._describe_earlier_debts()
-        sentences += _describe_guessed_amounts(self.unsent_fees, self.year)
         return Preview(sentences + may_have_paid_warnings(self.unsent_fees))
 
     def extra_context(self) -> dict[str, object]:
@@ -199,7 +186,6 @@ class SendOneNotice(FeeStep):
             sentences = [
                 _("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)},
                 _describe_last_day(last_day_to_pay(fee.deferred_until)),
-                *_describe_guessed_amounts([fee], fee.year),
             ]
         else:
             sentences = [self._describe_resending(), _describe_last_day(require_not_none(fee.last_day))]

@@ -20,7 +20,7 @@ from members.fees import ledger
 from members.fees.desk.settings import SwitchFeesOff
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.statements.example import ExampleEntry
-from members.fees.yearly_amounts import suggest_yearly_fees
+from members.fees.yearly_amounts import members_without_yearly_fee, suggest_yearly_fees
 from members.models import Billing, FeeClass, FeeSettings, Payment
 from tests.support import factories
 from tests.support.applications import meetings
@@ -181,11 +181,20 @@ def test_the_page_needs_no_class_if_the_size_gives_one(application, desk):
     assert books(application)[1] == ("yearly", 2026, 2400, 0)
 
 
-def test_staff_who_see_no_fees_leave_a_task_to_choose_the_class(application):
+def test_a_class_by_size_that_is_chosen_for_an_unknown_size_is_not_kept(application, desk):
+    large = FeeClass.objects.create(name_lt="Dideli", amount=2400, from_employees=50)
+    Application.objects.update(employees=None)
+    take(desk, application, "admit", paid="0", fee_class=large.pk)
+    assert books(application)[1] == ("yearly", 2026, 2400, 0)
+    assert not Billing.objects.exists()
+
+
+def test_staff_who_see_no_fees_leave_the_fee_of_an_unknown_class_to_be_calculated(application):
     FeeClass.objects.create(name_lt="Dideli", amount=2400)
     colleague = factories.person(is_staff=True, desk_areas=["applications"])
     take(browser_of(colleague), application, "admit")
-    assert Task.objects.filter(text__contains="mokesčio grupę").count() == 1
+    assert [kind for kind, *_rest in books(application)] == ["entry"]
+    assert application.member in members_without_yearly_fee(2026)
 
 
 def test_a_returning_member_keeps_its_class_unless_another_is_chosen(application, desk, former):

@@ -1,6 +1,6 @@
 """Tests of the fees that are proposed when an organisation becomes a member."""
 
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 
 import pytest
@@ -8,10 +8,12 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications.workflow.admission import admit
+from cluster_portal.desk.models import Task
 from members.desk.steps import apply_step_by_kind
 from members.fees.joining import ENTRY_FEE_CHARGED_WITHIN, FirstFees
-from members.models import Fee, Member
+from members.models import Fee, FeeClass, Member
 from tests.support import factories
+from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
@@ -90,6 +92,24 @@ def test_readmission_proposes_the_yearly_fee_but_no_entry_fee(client, former):
     assert page.text.count("bus priskaičiuota") == 1
     readmit(client, former, today)
     assert charged(former) == first_fees(today)[1:]
+
+
+def test_readmission_charges_no_yearly_fee_for_an_unknown_class(client, former):
+    FeeClass.objects.create(name_lt="Dideli", amount=2400, from_employees=50)
+    readmit(client, former, timezone.localdate())
+    assert charged(former) == []
+
+
+@pytest.mark.parametrize(("day", "tasks"), [("2025-01-02", 0), ("2024-12-20", 1)])
+def test_the_desk_is_asked_for_the_fee_of_an_entered_member_without_a_class(clock, client, coordinator, day, tasks):
+    clock.set_to(datetime(2025, 1, 4, 9, tzinfo=UTC), running=True)
+    FeeClass.objects.create(name_lt="Dideli", amount=2400, from_employees=50)
+    client.force_login(coordinator)
+    data = {"name": "Naujokas", "kind": "company", "language": "lt", "decision": "Nr. 3", "decided_on": day}
+    client.post(reverse("admin:members_member_add"), data)
+    assert charged(Member.objects.get()) == [("entry", int(day[:4]), 77)]
+    assert waits(client)["fees-to-propose"]
+    assert Task.objects.filter(text__contains="2024").count() == tasks
 
 
 def test_readmission_charges_nothing_twice(client, former):

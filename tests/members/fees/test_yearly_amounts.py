@@ -90,10 +90,10 @@ def test_the_class_is_the_chosen_one_or_goes_by_the_latest_known_size():
         (0, []),
         (1200, []),
         (75, []),
-        (300, ["Number of employees unknown"]),
+        (None, ["Number of employees unknown"]),
     ]
     assert proposals[1].reasons == ["Large", "50 employees", "previous year: €300"]
-    assert proposals[2].reasons[-1].endswith("3/12 of €300")
+    assert proposals[2].reasons[-1].endswith("3/12 of the yearly fee")
 
 
 def test_one_press_saves_proposed_changed_and_waived_amounts_and_sends_nothing(desk):
@@ -127,16 +127,57 @@ def test_last_years_amount_is_special_unless_the_class_cost_that_then(clock):
     assert find_special_amounts(suggestions, YEAR) == {exempt.pk: 0, lowered.pk: 300}
 
 
-def test_special_amounts_come_first_and_one_press_keeps_one(desk):
-    usual, exempt, lowered = (factories.member(name, joined_on=None) for name in "ABC")
-    fees.fee(exempt, "0", year=YEAR - 1)
-    fees.fee(lowered, "250.50", year=YEAR - 1)
+def add_classes_by_size():
+    FeeClass.objects.update(from_employees=10)
+    FeeClass.objects.create(name_lt="Maži", amount=300, from_employees=0)
+    return FeeClass.objects.create(name_lt="Dideli", amount=1200, from_employees=50)
+
+
+def old_member(name, employees=None, last_year=None):
+    member = factories.member(name, joined_on=None, employees=employees)
+    if last_year:
+        fees.fee(member, last_year, year=YEAR - 1)
+    return member
+
+
+def test_only_an_amount_that_a_rule_gives_is_saved_without_a_choice(desk):
+    add_classes_by_size()
+    FeeClass.objects.create(name_lt="Mokyklos", amount=0)
+    old_member("As before", 20, "600")
+    old_member("Grown", 60, "600")
+    old_member("Lowered", 20, "250.50")
+    old_member("Unknown size", last_year="1200")
+    old_member("Waived", 20, "0")
     page = desk.get(URL)
-    assert [proposal.member for proposal, _field, _amount in page.context["step"].rows] == [exempt, lowered, usual]
-    page = desk.post(URL, {**filled_in(page, "seen"), f"amount_{usual.pk}": "450", "_keep": lowered.pk})
-    assert saved() == {}
+    names = [proposal.member.name for proposal, _amount, _choice in page.context["step"].rows]
+    assert names == ["Lowered", "Unknown size", "Waived", "Grown", "As before"]
     desk.post(URL, filled_in(page, "seen"))
-    assert saved() == {"A": 450, "B": 600, "C": Decimal("250.50")}
+    assert saved() == {"As before": 600, "Grown": 1200}
+
+
+def test_one_page_decides_all_amounts_and_stores_only_a_class_that_is_chosen_by_hand(desk):
+    large = add_classes_by_size()
+    schools = FeeClass.objects.create(name_lt="Mokyklos", amount=60)
+    firm, school, typed = old_member("Firm"), old_member("School"), old_member("Typed")
+    waived = old_member("Waived", 20, "0")
+    newcomer = factories.member("Newcomer", joined_on=date(YEAR, 10, 5))
+    old_member("Later")
+    choices = {firm: large.pk, newcomer: large.pk, typed: large.pk, school: schools.pk, waived: "last"}
+    data = {f"choice_{member.pk}": choice for member, choice in choices.items()}
+    desk.post(URL, {**filled_in(desk.get(URL), "seen"), **data, f"amount_{typed.pk}": "450"})
+    assert saved() == {"Firm": 1200, "Newcomer": 300, "Typed": 450, "School": 60, "Waived": 0}
+    assert list(Billing.objects.values_list("member", "fee_class")) == [(school.pk, schools.pk)]
+
+
+def test_a_chosen_class_is_not_charged_at_a_price_that_the_page_did_not_show(desk):
+    large = add_classes_by_size()
+    member = old_member("Firm")
+    data = {**filled_in(desk.get(URL), "seen"), f"choice_{member.pk}": large.pk}
+    FeeClass.objects.filter(pk=large.pk).update(amount=1500)
+    refusal = desk.post(URL, data)
+    assert saved() == {}
+    desk.post(URL, filled_in(refusal, "seen"))
+    assert saved() == {"Firm": 1500}
 
 
 def test_a_wrong_amount_saves_nothing_and_keeps_what_was_typed(desk):

@@ -1,4 +1,4 @@
-"""Tests that the coordinator notices a fee that has the first class's amount only because no class was chosen."""
+"""Tests of the pages of a fee whose member has no class."""
 
 import pytest
 from django.urls import reverse
@@ -17,12 +17,6 @@ def fee(desk):
     return fees.fee(factories.member("Alfa", joined_on=None))
 
 
-def test_both_ways_of_sending_name_a_guessed_amount_but_not_a_corrected_one(desk, fee):
-    fees.fee(factories.member("Beta", joined_on=None), amount="60")
-    for url in (reverse("admin:fees-notices", args=[fee.year]), reverse("admin:fee-notice", args=[fee.pk])):
-        assert "whose size or class is not known: Alfa." in desk.get(url).text
-
-
 def test_the_fee_shows_the_class_and_says_what_another_one_would_cost(desk, fee):
     assert "No class has been chosen" in desk.get(reverse("admin:members_fee_overview", args=[fee.pk])).text
     url = reverse("admin:fees-billing", args=[fee.member_id], query={"fee": fee.pk})
@@ -33,7 +27,7 @@ def test_the_fee_shows_the_class_and_says_what_another_one_would_cost(desk, fee)
     assert "No class has been chosen" not in page.text
 
 
-def test_a_guess_is_not_presented_as_the_new_class(desk, fee):
+def test_no_new_amount_is_named_when_the_class_is_removed(desk, fee):
     member = fees.fee(factories.member("Beta", joined_on=None), amount="60").member
     Billing.objects.create(member=member, fee_class=FeeClass.objects.get(amount=60))
     url = reverse("admin:fees-billing", args=[member.pk])
