@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 from django.utils.functional import cached_property
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -16,7 +16,7 @@ from applications.models import AdmissionTerms, Application, Stage, Status
 from applications.models.terms import settings_with_entry_fee
 from cluster_portal.base.money import ZERO, euros
 from members.fees.joining import exempt_from_entry_fee
-from members.models import FeeSettings
+from members.models import FeeSettings, FeeSettingsEvent
 
 # A SEPA transfer has room for this many characters.
 PURPOSE_LENGTH_MAX = 140
@@ -132,6 +132,18 @@ def may_have_paid(application: Application) -> bool:
 
 def applications_asked_to_pay() -> QuerySet[Application]:
     return Application.objects.open().filter(_WAS_ASKED_TO_PAY).order_by("submitted_at", "pk")
+
+
+def applications_awaiting_fee() -> QuerySet[Application]:
+    return Application.objects.filter(status=Status.APPROVED, fee_stage=Stage.AWAITED)
+
+
+def applications_told_old_account() -> QuerySet[Application]:
+    """Return those that await the entry fee, and were asked for it while the payee or the IBAN was another."""
+    versions = FeeSettingsEvent.objects.filter(pgh_created_at__lte=OuterRef("terms_sent_at")).order_by("-pk")
+    same_account = FeeSettings.objects.filter(payee=OuterRef("payee"), iban=OuterRef("iban"))
+    was_other = versions.values(is_other=~Exists(same_account))[:1]
+    return applications_awaiting_fee().filter(Subquery(was_other))
 
 
 def transfer_details(application: Application) -> list[tuple[str, str]]:

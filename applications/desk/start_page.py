@@ -27,7 +27,13 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
 from applications.models.application import ApplicationQuerySet
-from applications.terms import TO_BE_ADMITTED, TO_BE_TOLD, WAS_TOLD
+from applications.terms import (
+    TO_BE_ADMITTED,
+    TO_BE_TOLD,
+    WAS_TOLD,
+    applications_awaiting_fee,
+    applications_told_old_account,
+)
 from applications.workflow.balloting import why_cannot_close_voting
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
@@ -137,6 +143,19 @@ WAITING = [
         title=_("Tell the approved applicants what remains"),
         records=lambda person: Application.objects.filter(TO_BE_TOLD),
         row_title=_("Tell %(name)s what remains"),
+        button=_("Tell…"),
+        button_page="admin:applications_application_send_terms",
+    ),
+    Source(
+        name="applications-told-old-account",
+        title=_("Send applicants the new bank details"),
+        records=lambda person: applications_told_old_account(),
+        only_if=applications_awaiting_fee,
+        page=PAGE,
+        moment="terms_sent_at",
+        row_title=_("Send %(name)s the new bank details"),
+        describe=lambda row: gettext("It was asked to pay the entry fee with the old ones."),
+        icon="euro",
         button=_("Tell…"),
         button_page="admin:applications_application_send_terms",
     ),

@@ -5,12 +5,12 @@ A confirmed departure holds notices back, but changes no amount before its day, 
 
 from functools import cache
 
-from django.db.models import DateField, Exists, Func, OuterRef, Q, TextChoices, TextField, Value
+from django.db.models import DateField, Exists, F, Func, OuterRef, Q, QuerySet, TextChoices, TextField, Value
 from django.db.models.functions import Cast
 from django.db.models.lookups import Exact
 
-from members.models import Departure, Fee
-from members.models.fees import FeeQuerySet
+from members.models import Departure, Fee, FeeSettings, PaymentNotice
+from members.models.fees import NOT_SENT, FeeQuerySet
 
 
 class OnLeaving(TextChoices):
@@ -35,6 +35,18 @@ def fees_on_hold() -> FeeQuerySet:
 def sent_fees_and_debts() -> FeeQuerySet:
     """Return the fees to ask for, except those that are only proposed."""
     return collectable_fees().filter(Q(due_on__isnull=False, is_notice_cancelled=False) | Q(kind=Fee.Reason.DEBT))
+
+
+def fees_with_old_account() -> FeeQuerySet:
+    """Return the sent fees to ask for whose latest notice names another payee or IBAN than the settings do."""
+    later = PaymentNotice.objects.filter(fee=OuterRef("fee"), pk__gt=OuterRef("pk"))
+    latest = notices_with_old_account().filter(~Exists(later))
+    return collectable_fees().exclude(NOT_SENT).filter(pk__in=latest.values("fee"))
+
+
+def notices_with_old_account() -> QuerySet[PaymentNotice]:
+    same_account = FeeSettings.objects.filter(payee=OuterRef("payee"), iban=OuterRef("iban"))
+    return PaymentNotice.objects.filter(~Exists(same_account), fee__paid__lt=F("fee__amount"))
 
 
 @cache

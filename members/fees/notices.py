@@ -17,7 +17,7 @@ from cluster_portal.identity.current import caching_identity
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
 from members.fees.account import load_member_account
-from members.fees.collectable import collectable_fees, fees_on_hold
+from members.fees.collectable import collectable_fees, fees_on_hold, fees_with_old_account
 from members.fees.issuing import draft_notices, last_day_to_pay, reissue_notice_if_outdated
 from members.fees.mail.emails import email_nothing_left_to_pay, email_notices
 from members.fees.mail.lookups import notice_known_to_member
@@ -80,8 +80,11 @@ def fees_awaiting_first_notice(year: int | None = None) -> FeeQuerySet:
 
 
 def overdue_fees_to_remind_of(year: int | None = None) -> FeeQuerySet:
-    """Return the overdue fees of all years. With `year`, leave out the members that are only late with later ones."""
-    overdue = collectable_fees().overdue()
+    """Return the overdue fees of all years. With `year`, leave out the members that are only late with later ones.
+
+    A member whose notice names an old account is not reminded until it has a new notice.
+    """
+    overdue = collectable_fees().overdue().exclude(member__in=fees_with_old_account().values("member"))
     if year is None:
         return overdue
     late_members = overdue.filter(year__lte=year).values("member")
@@ -111,6 +114,15 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     for fee in [*unpaid_fees, *(fee for fee in fees if fee in unpaid_fees)]:
         fee.due_on = max(due_on, fee.deferred_until or due_on)
     return _email_notices_to_members(_create_notices(unpaid_fees, by))
+
+
+@transaction.atomic
+def replace_notices_with_old_account(by: User) -> SentNotices:
+    """Issue and email a new notice for each one that names an old account. The last days to pay stay."""
+    ledger.lock_ledger()
+    fees = _sendable_fees_in_notice_order(list(fees_with_old_account()))
+    fees.update(due_on=Greatest("due_on", "deferred_until"))
+    return _email_notices_to_members(_create_notices(list(fees), by))
 
 
 @transaction.atomic
@@ -158,14 +170,15 @@ def preview_amount_change(fee: Fee, amount: Decimal) -> Preview:
 
 
 def preview_new_notice_emails(payer: Payer, fees: Sequence[Fee]) -> list[Letter]:
-    """Render the email that one member would get from `send_notices`, without saving anything.
+    """Render the email that one member would get with new notices for these fees, without saving anything.
 
     Pass the fees of all members that are sent together, because they decide which numbers this member gets.
     """
     due_on = last_day_to_pay()
     dated = list(_sendable_fees_in_notice_order(fees))
     for fee in dated:
-        fee.due_on = due_on
+        if fee.state == Fee.Standing.UNSENT:
+            fee.due_on = due_on
     own_drafts = [draft for draft in draft_notices(dated) if draft.fee.member == payer.member]
     if not own_drafts:
         return []

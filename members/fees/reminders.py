@@ -12,7 +12,7 @@ from django.utils import timezone
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import caching_identity
-from members.fees.collectable import sent_fees_and_debts
+from members.fees.collectable import fees_with_old_account, sent_fees_and_debts
 from members.fees.ledger import lock_ledger
 from members.fees.mail.emails import email_reminder
 from members.fees.mail.recipients import Payer, payers_by_member
@@ -77,6 +77,7 @@ def _without_reminded_or_former_members(fees: FeeQuerySet) -> FeeQuerySet:
 def sums_to_remind_of() -> list[Decimal]:
     """Return for each member what is left of `fees_in_reminders(fees_not_reminded_lately())`, with a plainer query."""
     fees = _without_reminded_or_former_members(sent_fees_and_debts().not_deferred())
+    fees = fees.exclude(member__in=fees_with_old_account().values("member"))
     members = fees.values("member").annotate(first_due_on=Min("due_on"))
     sums = members.annotate(owed=Sum(F("amount") - F("paid"))).filter(first_due_on__lt=timezone.localdate())
     return [member["owed"] for member in sums]

@@ -17,7 +17,7 @@ from applications.desk.terms import PapersForm
 from applications.form.terms import signed_papers_field
 from applications.models import AdmissionTerms, Application, TermsFile
 from applications.models.terms import WORDS_LENGTH_MAX
-from applications.terms import Phase, Progress, needs_fee, needs_papers
+from applications.terms import Phase, Progress, applications_told_old_account, needs_fee, needs_papers
 from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import CENT, AmountField
@@ -58,6 +58,11 @@ class SendTerms(ApplicationStep, PapersForm):
         if progress.was_told:
             self.initial["words"] = application.terms_words
             self.initial["asks_fee"] = progress.awaits_fee
+            if applications_told_old_account().contains(application):
+                with translation.override(application.applicant.language):
+                    self.initial["reason"] = gettext(
+                        "Our bank details have changed. If you have paid already, do not pay again."
+                    )
             # Where no fee was asked for, only the papers can be the reason.
             self.initial["asks_papers"] = progress.awaits_papers or not (progress.awaits_fee or progress.says_paid)
         else:

@@ -119,9 +119,9 @@ class ChangeBilling(Step[Member]):
 def _return_url(request: HttpRequest, member: Member) -> str:
     """Return the URL of the page that a parameter names, or else of the member or of all fees.
 
-    `fee` names one of the member's fees. `remind` and `notices` name the year of the step that lacked an address.
+    `fee` names one of the member's fees. The others name the step that lacked an address, and its year.
     """
-    for step in ("remind", "notices"):
+    for step in ("remind", "notices", "new-notices"):
         if request.GET.get(step, "") in map(str, YEARS):
             return reverse(f"admin:fees-{step}", args=[request.GET[step]])
     for fee_pk in Fee.objects.filter(member=member).values_list("pk", flat=True):

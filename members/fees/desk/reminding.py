@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
-from members.fees.collectable import collectable_fees, fees_on_hold
+from members.fees.collectable import collectable_fees, fees_on_hold, fees_with_old_account
 from members.fees.desk.base import YearStep
 from members.fees.mail.emails import email_reminder
 from members.fees.notices import format_short_member_list, overdue_fees_to_remind_of
@@ -40,9 +40,21 @@ class RemindMembers(YearStep):
     def obstacles(self) -> list[str]:
         if self.overdue_debtors:
             return []
+        if waiting := self._describe_members_with_old_notices():
+            return waiting
         if fees_on_hold().overdue().filter(year__lte=self.year).exists():
             return [_("Confirmed departures will drop or lower the overdue fees, so nobody needs a reminder.")]
         return [_("No fee is overdue, so nobody needs a reminder.")]
+
+    def _describe_members_with_old_notices(self) -> list[str]:
+        late = collectable_fees().overdue().filter(member__in=fees_with_old_account().values("member"))
+        members = list(Member.objects.filter(pk__in=late.values("member")))
+        if not members:
+            return []
+        message = _(
+            "Send the new notices before you remind these members, whose notices name old bank details: %(members)s."
+        )
+        return [message % {"members": format_short_member_list(members)}]
 
     def preview(self) -> Preview:
         if not any(debtor.can_be_reminded for debtor in self.overdue_debtors):
@@ -50,6 +62,7 @@ class RemindMembers(YearStep):
         sentences = [
             _("Each ticked member gets one email about the fees listed below."),
             self._describe_statement_coverage(),
+            *self._describe_members_with_old_notices(),
         ]
         not_due = collectable_fees().filter(year=self.year, due_on__isnull=False)
         if not_due.exclude(member__in=[debtor.payer.member for debtor in self.overdue_debtors]).exists():

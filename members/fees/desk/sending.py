@@ -17,9 +17,11 @@ from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from members.fees import notices
-from members.fees.collectable import fees_on_hold
+from members.fees.applicants import find_paying_applicants
+from members.fees.collectable import fees_on_hold, fees_with_old_account
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.issuing import current_or_draft_notice, last_day_to_pay
 from members.fees.mail.lookups import fee_emails_of_members
@@ -55,9 +57,11 @@ class SendNotices(YearStep):
     button = gettext_lazy("Send payment notices")
     stale = gettext_lazy("The fees or their settings have just changed, so nothing was sent. Check the page again.")
     template = "admin/members/fee/send_notices.html"
+    # “Add an address” leads back to the step whose URL has this name after "fees-".
+    origin = "notices"
 
     @cached_property
-    def unsent_fees(self) -> list[Fee]:
+    def fees_to_send(self) -> list[Fee]:
         """Return the year's fees that have no notice yet, in the order of their members' names."""
         return list(
             notices.fees_awaiting_first_notice(self.year).select_related("member").order_by("member__sort_key", "pk")
@@ -65,18 +69,18 @@ class SendNotices(YearStep):
 
     @cached_property
     def fees_by_member(self) -> list[MemberFeesToSend]:
-        fees = notices.group_fees_by_member(self.unsent_fees)
+        fees = notices.group_fees_by_member(self.fees_to_send)
         payer_by_member = payers_by_member(fees.keys())
         return [MemberFeesToSend(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
     def state(self) -> str:
-        amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent_fees]
+        amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.fees_to_send]
         account = self.record
         number = peek_next_number(PaymentNotice, "sequence", year=self.year)
         return sha256(repr([amounts, number, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        if self.unsent_fees:
+        if self.fees_to_send:
             return []
         return self._describe_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
 
@@ -89,7 +93,7 @@ class SendNotices(YearStep):
         return [message % {"members": notices.format_short_member_list(members)}]
 
     def _describe_earlier_debts(self) -> list[str]:
-        members = Member.objects.filter(pk__in=[fee.member_id for fee in self.unsent_fees])
+        members = Member.objects.filter(pk__in=[fee.member_id for fee in self.fees_to_send])
         debtors = members.filter(pk__in=Fee.objects.unpaid().filter(year__lt=self.year).values("member"))
         if not debtors:
             return []
@@ -97,8 +101,8 @@ class SendNotices(YearStep):
         return [message % {"members": ", ".join(map(str, debtors))}]
 
     def preview(self) -> Preview:
-        count = len(self.unsent_fees)
-        total = sum((fee.left for fee in self.unsent_fees), ZERO)
+        count = len(self.fees_to_send)
+        total = sum((fee.left for fee in self.fees_to_send), ZERO)
         issued = ngettext(
             "%(count)d notice is issued, for %(total)s in all.",
             "%(count)d notices are issued, for %(total)s in all.",
@@ -106,24 +110,31 @@ class SendNotices(YearStep):
         )
         sentences = [
             issued % {"count": count, "total": euros(total)},
-            _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups},
+            self._describe_account(),
             _describe_last_day(last_day_to_pay()),
         ]
+        sentences += self._describe_delivery() + self._describe_members_on_hold() + self._describe_earlier_debts()
+        return Preview(sentences + may_have_paid_warnings(self.fees_to_send))
+
+    def _describe_account(self) -> str:
+        return _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups}
+
+    def _describe_delivery(self) -> list[str]:
+        sentences = []
         unreached = [dispatch.payer.member for dispatch in self.fees_by_member if not dispatch.payer.recipients]
         if len(unreached) < len(self.fees_by_member):
             sentences.append(_("Each member gets one email with a PDF."))
         if unreached:
             message = _("Nobody gets notices by email at: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})
-        sentences += self._describe_members_on_hold() + self._describe_earlier_debts()
-        return Preview(sentences + may_have_paid_warnings(self.unsent_fees))
+        return sentences
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""
         reached = [dispatch for dispatch in self.fees_by_member if dispatch.payer.recipients]
         letters = []
         if reached:
-            letters = notices.preview_new_notice_emails(reached[0].payer, self.unsent_fees)
+            letters = notices.preview_new_notice_emails(reached[0].payer, self.fees_to_send)
         return {
             "also": [self.year],
             "dispatches": self.fees_by_member,
@@ -134,10 +145,50 @@ class SendNotices(YearStep):
         }
 
     def take(self, by: User) -> str:
-        sent = notices.send_notices(self.unsent_fees, by)
+        sent = self.send(by)
         if sent.unreached:
             self.message_level = messages.WARNING
         return sent.message
+
+    def send(self, by: User) -> notices.SentNotices:
+        return notices.send_notices(self.fees_to_send, by)
+
+
+class ReplaceNotices(SendNotices):
+    """Send new notices for the fees of all years whose notices name an old payee or IBAN."""
+
+    title = gettext_lazy("Send notices with the new bank details")
+    button = gettext_lazy("Send new notices")
+    template = "admin/members/fee/replace_notices.html"
+    origin = "new-notices"
+
+    def adapt_to(self, user: Account) -> None:
+        self.applicants = find_paying_applicants()
+        self.may_open_applications = works_on(user, DeskArea.APPLICATIONS)
+
+    @cached_property
+    def fees_to_send(self) -> list[Fee]:
+        return list(fees_with_old_account().select_related("member").order_by("member__sort_key", "year", "pk"))
+
+    def obstacles(self) -> list[str]:
+        if self.fees_to_send:
+            return []
+        return [_("No unpaid notice names old bank details.")]
+
+    def preview(self) -> Preview:
+        replaced = ngettext(
+            "%(count)d unpaid notice is replaced by a new one. Its last day to pay stays.",
+            "%(count)d unpaid notices are replaced by new ones. Their last days to pay stay.",
+            len(self.fees_to_send),
+        )
+        sentences = [replaced % {"count": len(self.fees_to_send)}, self._describe_account(), *self._describe_delivery()]
+        return Preview(sentences + may_have_paid_warnings(self.fees_to_send))
+
+    def extra_context(self) -> dict[str, object]:
+        return {**super().extra_context(), "also": []}
+
+    def send(self, by: User) -> notices.SentNotices:
+        return notices.replace_notices_with_old_account(by)
 
 
 class SendOneNotice(FeeStep):

@@ -9,15 +9,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
-from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.applicants import find_paying_applicants
+from members.fees.collectable import fees_with_old_account
 from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
 from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
-from members.permissions import logged_in_user_or_403
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -39,11 +38,9 @@ def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         messages.success(request, _("Fees are switched on. Nothing has been sent to members."))
         return redirect("admin:fees")
     messages.success(request, _("Saved. Fees that have been proposed keep their amounts."))
-    if form.stored.iban != form.cleaned_data["iban"] and Fee.objects.unpaid().exclude(due_on=None).exists():
-        warning = _("Unpaid notices still name the old account. Send them again if it is closed.")
-        messages.warning(request, warning)
-        # The message is shown only once, and the notices are sent one by one.
-        Task.objects.create(text=warning, due_on=timezone.localdate(), assignee=logged_in_user_or_403(request))
+    is_new_account = FeeSettings.objects.exclude(payee=form.stored.payee, iban=form.stored.iban).exists()
+    if is_new_account and (fees_with_old_account().exists() or find_paying_applicants()):
+        return redirect("admin:fees-new-notices", timezone.localdate().year)
     return redirect("admin:fees")
 
 

@@ -19,10 +19,11 @@ from cluster_portal.desk.rows import Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item
 from cluster_portal.identity.start_page import fee_is_stated_condition
 from members.fees.classes import classes_without_english
+from members.fees.collectable import fees_with_old_account, notices_with_old_account
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
-from members.models import Fee, FeeClassEvent, FeeSettings, Member, PaymentNotice
+from members.models import Fee, FeeClassEvent, FeeSettings, FeeSettingsEvent, Member, PaymentNotice
 from members.models.fees import NOT_SENT, NOTICE_PREFIX, overdue_filter
 
 FEE_PAGE = "admin:members_fee_overview"
@@ -63,6 +64,13 @@ def _settings_if_members_to_charge() -> QuerySet[FeeSettings]:
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
 
 
+def _settings_if_notices_name_old_account() -> QuerySet[FeeSettings]:
+    """Return the settings, annotated with the current year and the time of their last change."""
+    changed_at = Subquery(FeeSettingsEvent.objects.order_by("-pk").values("pgh_created_at")[:1])
+    waiting = FeeSettings.objects.filter(Exists(fees_with_old_account()))
+    return waiting.annotate(year=Value(timezone.localdate().year), since=changed_at)
+
+
 def _newest_unsent_fee_per_year() -> QuerySet[Fee]:
     """Return one fee without a notice for each year that has any, because one step sends all notices of a year."""
     newest = fees_awaiting_first_notice().order_by("year", "-created_at").distinct("year")
@@ -88,6 +96,21 @@ def _describe_member_count_and_total(sums: list[Decimal]) -> str:
 
 FIGURES = [FigureSource(_unpaid_fees_figure, DeskArea.FEES)]
 WAITING = [
+    Source(
+        name="notices-to-replace",
+        title=_("Send notices with the new bank details"),
+        records=lambda person: _settings_if_notices_name_old_account(),
+        only_if=notices_with_old_account,
+        page="admin:fees-new-notices",
+        key="year",
+        label="year",
+        moment="since",
+        row_title=_("Send notices with the new bank details"),
+        describe=lambda row: gettext("Unpaid notices still name the old ones."),
+        icon="euro",
+        button=pgettext_lazy("to do", "Send…"),
+        area=DeskArea.FEES,
+    ),
     Source(
         name="fees-to-propose",
         title=_("Calculate the fees"),

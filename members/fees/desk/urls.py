@@ -41,6 +41,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("settings/off/", "fees-off", settings.SwitchFeesOff.serve),
     ("<int:year>/mark-paid/", "fees-mark-paid", payments.MarkSeveralPaid.serve),
     ("<int:year>/notices/", "fees-notices", sending.SendNotices.serve),
+    ("<int:year>/new-notices/", "fees-new-notices", sending.ReplaceNotices.serve),
     ("<int:year>/remind/", "fees-remind", reminding.RemindMembers.serve),
     ("notices/<int:pk>/pdf/", "fees-notice-pdf", sending.notice_pdf),
     ("members/<int:pk>/billing/", "fees-billing", billing.ChangeBilling.serve),

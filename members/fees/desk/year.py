@@ -18,6 +18,7 @@ from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.paging import page_of_rows
 from members.fees import ledger
+from members.fees.collectable import fees_with_old_account
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, load_fee_rows
 from members.fees.notices import fees_awaiting_first_notice
@@ -101,6 +102,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     counts = {
         "to_propose": members_without_yearly_fee(year).count(),
         "to_send": fees_awaiting_first_notice(year).count() if Standing.UNSENT in fees.states.values() else 0,
+        "to_replace": fees_with_old_account().count(),
         "to_remind": _count_members_to_remind(year, has_questions=has_questions) if can_remind else 0,
     }
     return fee_admin.show(

@@ -27,7 +27,9 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
     context = {
         "numbers": ", ".join(notice.number for notice in notices),
         # The text is written later, in each recipient's language.
-        "fees": lambda: "\n\n".join(_describe_notice(notice, first_day) for notice in notices),
+        "fees": lambda: "\n\n".join(
+            [*_describe_new_account(notices), *(_describe_notice(notice, first_day) for notice in notices)]
+        ),
         "amount": sum(notice.to_pay for notice in notices),
         "day": first_day,
     }
@@ -91,6 +93,27 @@ def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> lis
         label = _("Already paid or covered by an overpayment")
         lines.append(f"{label}: {euros(amount - left)}")
     return lines
+
+
+def _describe_new_account(notices: Sequence[PaymentNotice]) -> list[str]:
+    """Return paragraphs on how the bank details differ from those of the fees' earlier notices, if they do."""
+    new = notices[0]
+    earlier = [other for notice in notices for other in notice.fee.notices.all()]
+    changes = []
+    if payees := [other.payee for other in earlier if other.payee != new.payee]:
+        message = _("The payee has changed: it is now %(new)s instead of %(old)s.")
+        changes.append(message % {"new": new.payee, "old": payees[-1]})
+    if ibans := [other.iban for other in earlier if other.iban != new.iban]:
+        # The old number is cut short, so that nobody copies it into the bank.
+        message = _("The bank account has changed. Do not use the earlier one, which ends in %(digits)s.")
+        changes.append(message % {"digits": ibans[-1][-4:]})
+    if not changes:
+        return []
+    advice = _(
+        "If you have paid already, do not pay again. Before you pay, check the details in the portal, where your main"
+        " representative sees them under “My organisation” → “Fees”, or ask the coordinator."
+    )
+    return [" ".join(changes), advice]
 
 
 def _describe_notice(notice: PaymentNotice, first_day: date) -> str:

@@ -5,6 +5,7 @@ from collections.abc import Collection, Sequence
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import load_member_account
@@ -83,10 +84,20 @@ def return_fees_to_desk(mail: OutgoingMail) -> None:
         elif mail.kind == NOTHING_LEFT and not fee.left:
             if not with_same_terms.exists():
                 add_task(fee.member, TELL_BALANCE, {"member": fee.member}, DeskArea.FEES, DeskArea.MEMBERS)
+        elif mail.kind == NOTICE and _is_new_account_untold(fee, others):
+            Fee.objects.filter(pk=fee.pk).update(is_notice_cancelled=True)
         elif mail.kind != REMAINING_DEBT and not with_same_terms.filter(kind=NOTICE).exists():
             # If the fee was overdue already, this was only a copy, and the first notice may have gone on paper.
             not_overdue_then = Fee.objects.filter(pk=fee.pk, due_on__gte=timezone.localdate(mail.created_at))
             not_overdue_then.update(is_notice_cancelled=True)
+
+
+def _is_new_account_untold(fee: Fee, other_emails: OutgoingMailQuerySet) -> bool:
+    """Return whether the fee's latest notice has other bank details than an earlier one, and no email has them."""
+    notice = require_not_none(fee.notice)
+    stated = {"fees": [{"pk": fee.pk}], "account": [notice.payee, notice.iban]}
+    has_changed = fee.notices.exclude(payee=notice.payee, iban=notice.iban).exists()
+    return has_changed and not other_emails.filter(facts__contains=stated).exists()
 
 
 def _undo_reminder(fee: Fee, other_emails: OutgoingMailQuerySet) -> None:

@@ -4,6 +4,7 @@ from datetime import date, timedelta
 from decimal import Decimal
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 from lxml import html
 
@@ -21,13 +22,14 @@ from members.fees.desk.settings import SwitchFeesOff
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.statements.example import ExampleEntry
 from members.fees.yearly_amounts import members_without_yearly_fee, suggest_yearly_fees
-from members.models import Billing, FeeClass, FeeSettings, Payment
+from members.models import Billing, FeeClass, FeeSettings, FeeSettingsEvent, Payment
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
 from tests.support.applications.own_questions import ask
 from tests.support.applications.terms import answer, set_terms, take
 from tests.support.clients import browser_of
+from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.fees import statement_review as review
 from tests.support.forms import filled_in
@@ -148,6 +150,28 @@ def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(appl
     assert listed(browser_of(factories.person(is_staff=True, desk_areas=["fees"]))) == [("Alfa", ["300", "€"], [])]
     take(desk, application, "admit", **ARRIVED)
     assert listed(desk) == []
+
+
+def test_an_applicant_that_was_told_an_old_account_is_listed_and_waits_until_it_is_told_again(application, desk, clock):
+    def record_settings():
+        """Add a row to the history at the test's time, because the database's own clock cannot be moved."""
+        account = FeeSettings.objects.values("id", "payee", "iban").get()
+        FeeSettingsEvent.objects.create(pgh_obj_id=account["id"], pgh_label="update", **account)
+
+    record_settings()
+    take(desk, application, "send_terms")
+    assert "applications-told-old-account" not in waits(desk)
+    settings = reverse("admin:fees-settings")
+    page = desk.post(settings, {**filled_in(desk.get(settings), "iban"), "iban": "LT601010012345678901"}, follow=True)
+    assert url(application) in page.text
+    assert waits(desk)["applications-told-old-account"] == ["Alfa"]
+    clock.move(minutes=1)
+    record_settings()
+    take(desk, application, "send_terms")
+    assert "applications-told-old-account" not in waits(desk)
+    text = OutgoingMail.objects.latest("pk").text
+    assert "LT60 1010 0123 4567 8901" in text
+    assert "dar kartą nemokėkite" in text
 
 
 def test_the_class_is_chosen_for_the_first_fee_and_later_years(application, desk):

@@ -8,7 +8,6 @@ from django.urls import reverse
 from django.utils.translation import override
 
 from cluster_portal.desk import start_page
-from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
@@ -202,13 +201,3 @@ def test_no_waiting_email_names_the_old_account(desk):
     desk.post(URL, {**filled_in(desk.get(URL), "iban"), "iban": "LT601010012345678901"})
     check_unsent_emails()
     assert not OutgoingMail.objects.unsent().exists()
-
-
-def test_a_new_account_leaves_a_task_about_the_unpaid_notices(desk):
-    fees.fee_settings()
-    fees.notice(fees.fee(factories.member()))
-    desk.post(URL, filled_in(desk.get(URL), "iban"))
-    assert not Task.objects.exists()
-    desk.post(URL, {**filled_in(desk.get(URL), "iban"), "iban": "LT601010012345678901"})
-    desk.get("/admin/fees/")  # This page shows the message, which is then gone.
-    assert "Unpaid notices still name the old account." in markup(desk.get("/admin/"))
