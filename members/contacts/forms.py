@@ -86,7 +86,7 @@ class DetailsAndListingForm(DetailsForm):
         if self.instance.in_contacts or may_be_listed(self.instance):
             self.initial["in_contacts"] = self.instance.in_contacts
         else:
-            del self.fields["in_contacts"]
+            self.remove_field("in_contacts")
 
     def save(self, commit: bool = True) -> User:
         choice = self.cleaned_data.get("in_contacts")

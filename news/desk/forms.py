@@ -6,7 +6,6 @@ from typing import Any, ClassVar, cast
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -148,18 +147,6 @@ class PostForm(EditForm):
         self.initial[flag] = True
         self.fields[flag].widget = forms.HiddenInput()
         self.fields[flag].disabled = True
-
-    def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Mark the post's `stored` values as seen by the user, so that submitting again overwrites a colleague's edit.
-
-        If the colleague has made the post members-only, tick that box, so that the post does not become public by
-        accident.
-        """
-        became_members_only = stored["members_only"] and "members_only" in self.changed_meanwhile()
-        super().show_as_seen(stored)
-        if became_members_only:
-            # The base class has replaced the data with a mutable copy.
-            cast(QueryDict, self.data)["members_only"] = "on"
 
     def clean_slug(self) -> str:
         """Return the slug unchanged. If it is new, lock the table of posts so that no other request takes it too."""

@@ -181,6 +181,7 @@ class ProposalForm(EditForm):
             self.initial["answer_by"] = timezone.localdate() + _TIME_TO_ANSWER
         if self.instance.picture:
             self.initial["picture_description"] = self.instance.picture.alt_lt
+            self.stored["picture_description"] = self.instance.picture.alt_lt
         if self.instance.pk:
             # The page also shows whether the proposal has been returned, so a change of that makes it out of date.
             self.stored["returned_at"] = self.instance.returned_at
@@ -310,6 +311,11 @@ class ProposalForm(EditForm):
             for name in super().changed_meanwhile()
             if normalise_for_comparison(sent.get(name)) != self.stored[name]
         ]
+
+    def stored_in_words(self, name: str) -> str:
+        if name == "picture_description":
+            return str(self.stored[name])
+        return super().stored_in_words(name)
 
     def last_editor(self) -> User:
         """Return the author, because nobody else can change a proposal's content."""

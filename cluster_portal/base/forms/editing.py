@@ -48,7 +48,8 @@ class ShownStateField(forms.CharField):
 class OptimisticLockForm(Prompts, forms.Form):
     """A form that rejects the first submit if `state` has changed since the page was rendered.
 
-    The caller must lock the record before computing `state`.
+    The caller must lock the record before computing `state`. If that is JSON from `hash_field_values`, the rejected
+    page shows the current value in each of those fields that the user has not edited.
     """
 
     # The error message for a stale page. It says what has changed and what to do.
@@ -74,6 +75,10 @@ class OptimisticLockForm(Prompts, forms.Form):
         current_state = self.initial["seen"]
         if self.data.get("seen", current_state) != current_state:
             message = self.why_stale()
+            shown = _parse_fingerprints(self.data["seen"])
+            for name in shown.keys() & cleaned.keys():
+                if _hash_submitted(cleaned[name]) == shown[name]:
+                    self.data = copy_data_with_value(self.data, name, self[name].initial)
             # The page is shown again with the current state, so that a second submit is accepted.
             self.data = copy_data_with_value(self.data, "seen", current_state)
             raise forms.ValidationError(message, code="stale")
@@ -88,6 +93,8 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
 
     # True if an unsaved instance is already in effect (a default), so that it can be stale too.
     holds_unsaved: ClassVar[bool] = False
+    # The fields that show the stored value instead of the submitted one, because only someone else has changed them.
+    refreshed: frozenset[str] = frozenset()
 
     seen = ShownStateField(label="", required=False)
 
@@ -102,6 +109,14 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
             self.stored = snapshot_field_values(self.instance, self.names)
         self.initial["seen"] = json.dumps(hash_field_values(self.stored))
 
+    def __getitem__(self, name: str) -> forms.BoundField:
+        """Return a refreshed field as a newly opened page would show it."""
+        if name not in self.refreshed:
+            return super().__getitem__(name)
+        unbound = copy(self)
+        unbound.is_bound = False
+        return self.fields[name].get_bound_field(unbound, name)
+
     def remove_field(self, name: str) -> None:
         """Remove the field of a model from the form, and from the detection of concurrent edits."""
         del self.fields[name]
@@ -113,11 +128,7 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
 
         Return {} if that field is missing or malformed.
         """
-        try:
-            seen = json.loads(self.data.get(self.add_prefix("seen")) or "{}")
-        except (ValueError, RecursionError):
-            return {}
-        return seen if isinstance(seen, dict) else {}
+        return _parse_fingerprints(self.data.get(self.add_prefix("seen")))
 
     def changed_meanwhile(self) -> list[str]:
         """Return the names of the fields whose stored value has changed since the page was rendered."""
@@ -133,45 +144,6 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
             if name in self.cleaned_data and self.is_as_shown(name, self.cleaned_data[name]):
                 del self.cleaned_data[name]
 
-    def is_as_shown(self, name: str, sent: object) -> bool:
-        """Return whether the submitted value of a field equals the value that the page displayed."""
-        return hash_field_values({name: normalise_for_comparison(sent)})[name] == self.fingerprints()[name]
-
-    def seen_once_saved(self, stored: dict[str, Any]) -> str:
-        """Return the new value for the hidden field `seen`, for a page that stays open after saving.
-
-        That field detects concurrent edits: it is JSON with a hash of each displayed value. The saved fields get new
-        hashes from `stored`, the record's values after saving. The other fields keep their hashes, because the page
-        still displays their old values.
-        """
-        saved = hash_field_values({name: stored[name] for name in self.names if name in self.cleaned_data})
-        return json.dumps({**self.fingerprints(), **saved})
-
-    def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Update the hidden field that detects concurrent edits, so that the next submit is not rejected as stale.
-
-        `stored` has the record's current values by field name.
-        """
-        self.data = copy_data_with_value(self.data, self.add_prefix("seen"), json.dumps(hash_field_values(stored)))
-
-    def stored_in_words(self, name: str) -> str:
-        return format_field_value(get_forward_field(self.instance, name), self.stored[name])
-
-
-class EditForm(OptimisticLockModelForm):
-    """A model form that does not silently overwrite what someone else has saved since the page was rendered.
-
-    A stale page is rejected once. The user's input is preserved, the error says who changed what, and a second submit
-    overwrites it. If the user edited nothing, as in the untouched rows of a list, the other person's changes are kept
-    without an error.
-    """
-
-    @cached_property
-    def changed_data(self) -> list[str]:
-        """Return the fields that this user edited, excluding those that only someone else has changed."""
-        changed_by_others = self.changed_meanwhile()
-        return [name for name in super().changed_data if name not in changed_by_others or self.is_edited(name)]
-
     def is_edited(self, name: str) -> bool:
         """Return whether the user submitted another value for the field than the page displayed.
 
@@ -186,11 +158,53 @@ class EditForm(OptimisticLockModelForm):
             return True
         return not self.is_as_shown(name, submitted)
 
+    def is_as_shown(self, name: str, sent: object) -> bool:
+        """Return whether the submitted value of a field equals the value that the page displayed."""
+        return _hash_submitted(sent) == self.fingerprints()[name]
+
+    def seen_once_saved(self, stored: dict[str, Any]) -> str:
+        """Return the new value for the hidden field `seen`, for a page that stays open after saving.
+
+        That field detects concurrent edits: it is JSON with a hash of each displayed value. The saved fields get new
+        hashes from `stored`, the record's values after saving. The other fields keep their hashes, because the page
+        still displays their old values.
+        """
+        saved = hash_field_values({name: stored[name] for name in self.names if name in self.cleaned_data})
+        return json.dumps({**self.fingerprints(), **saved})
+
+    def show_as_seen(self, stored: dict[str, Any]) -> None:
+        """Update the hidden field that detects concurrent edits, so that the next submit is not rejected as stale.
+
+        `stored` has the record's current values by field name. The fields that only someone else has changed are
+        refreshed, or the next submit would write their old values back.
+        """
+        self.refreshed |= {
+            name for name in self.changed_meanwhile() if name in self.fields and not self.is_edited(name)
+        }
+        self.data = copy_data_with_value(self.data, self.add_prefix("seen"), json.dumps(hash_field_values(stored)))
+
+    def stored_in_words(self, name: str) -> str:
+        return format_field_value(get_forward_field(self.instance, name), self.stored[name])
+
+
+class EditForm(OptimisticLockModelForm):
+    """A model form that does not silently overwrite what someone else has saved since the page was rendered.
+
+    A stale page is rejected once. The user's input is preserved, the error says who changed what, and a second submit
+    overwrites only the fields that this user edited. If the user edited nothing, as in the untouched rows of a list,
+    the other person's changes are kept without an error.
+    """
+
+    @cached_property
+    def changed_data(self) -> list[str]:
+        """Return the fields that this user edited, excluding those that only someone else has changed."""
+        changed_by_others = self.changed_meanwhile()
+        return [name for name in super().changed_data if name not in changed_by_others or self.is_edited(name)]
+
     def clean(self) -> dict[str, Any]:
         """Reject the form once if someone else changed the record while this user was editing it.
 
-        The error says who changed what, and a second submit overwrites it. If this user edited nothing, the other
-        person's values are kept without an error.
+        If this user edited nothing, the other person's values are kept without an error.
         """
         super().clean()
         changed_by_others = self.changed_meanwhile()
@@ -199,7 +213,7 @@ class EditForm(OptimisticLockModelForm):
             raise forms.ValidationError(
                 gettext(
                     "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
-                    " below; save again to replace it."
+                    " below. Saving again replaces only the fields that you changed."
                 ),
                 code="stale",
                 params={
@@ -232,11 +246,11 @@ class EditForm(OptimisticLockModelForm):
         return diff_field_values(type(self.instance), self.stored, snapshot_field_values(self.instance, self.names))
 
 
-def copy_data_with_value(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
+def copy_data_with_value(data: Mapping[str, Any], name: str, value: object) -> Mapping[str, Any]:
     if isinstance(data, MultiValueDict):
         # Unlike the original, the copy of a QueryDict is mutable.
         copied = copy(data)
-        copied[name] = value
+        copied.setlist(name, value if isinstance(value, list) else [value])
         return copied
     return {**data, name: value}
 
@@ -248,6 +262,18 @@ def writable_model_fields(record: Model | type[Model]) -> list[Field]:
 
 def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
     return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
+
+
+def _hash_submitted(value: object) -> str:
+    return hash_field_values({"sent": normalise_for_comparison(value)})["sent"]
+
+
+def _parse_fingerprints(seen: str | None) -> dict[str, str]:
+    try:
+        fingerprints = json.loads(seen or "{}")
+    except (ValueError, RecursionError):
+        return {}
+    return fingerprints if isinstance(fingerprints, dict) else {}
 
 
 # The number of extra rows that one POST may contain beyond those that exist.

@@ -482,3 +482,16 @@ def test_a_person_acts_for_two_members_and_chooses(alfa, owner):
     assert f'href="{reverse("organisation-people", args=["beta"])}"' in page
     assert "Pakviesti žmogų" in page
     assert "Pakviesti žmogų" not in browser(owner).get("/mano-organizacija/beta/zmones/").content.decode()
+
+
+def test_saving_roles_again_gives_back_no_vote_that_a_colleague_took_away(owner):
+    founder = factories.founder("Beta")
+    Representative.objects.create(member=founder, user=owner, role="owner")
+    voter = founder.voter
+    page = f"/mano-organizacija/beta/zmones/{voter.pk}/"
+    Representative.objects.create(member=founder, user=voter, role="owner")
+    opened = filled_in(browser(owner).get(page), "role")
+    founder.representatives.filter(role="voter").delete()
+    warned = browser(owner).post(page, opened | {"role": "editor"})
+    assert browser(owner).post(page, filled_in(warned, "role")).status_code == 302
+    assert [row.role for row in founder.representatives.filter(user=voter)] == ["editor"]

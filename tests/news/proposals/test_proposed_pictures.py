@@ -94,3 +94,13 @@ def test_too_many_uploads_are_refused_but_a_text_without_a_picture_is_not(signed
     refused = signed_in.post(NEW, {**NEWS, "picture_file": photo(), "picture_description": "Staklės"})
     assert "Bandykite po valandos" in markup(refused)
     assert signed_in.post(NEW, form_data(refused, picture_description="")).url == LIST
+
+
+def test_a_second_tab_does_not_bring_back_the_old_description(signed_in, illustrated):
+    url = edit_url(illustrated)
+    opened = signed_in.get(url)
+    signed_in.post(url, form_data(opened, picture_description="Salė"))
+    warned = signed_in.post(url, form_data(opened, title="Kitas"))
+    assert Picture.objects.get().alt_lt == "Salė"
+    signed_in.post(url, form_data(warned))
+    assert Proposal.objects.values_list("title", "picture__alt_lt").get() == ("Kitas", "Salė")

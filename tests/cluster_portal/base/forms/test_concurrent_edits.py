@@ -1,5 +1,6 @@
 """Tests of concurrent edits at the desk: the second user to save is warned and loses no input."""
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -10,7 +11,7 @@ from applications.models import DecisionRule
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import Wording
 from cluster_portal.operations.retention import retention_days_by_rule
-from members.models import Mailing, Member, Representative, Tag
+from members.models import Area, Mailing, Member, Representative, Tag
 from tests.support import factories
 from tests.support.forms import filled_in
 
@@ -130,3 +131,84 @@ def test_what_was_typed_on_a_record_that_the_other_tab_has_removed_can_be_copied
     Task.objects.all().delete()
     refused = desk.post(address, {**opened, "text": "Paskambinti Onai dėl mokymų"})
     assert (refused.status_code, "Paskambinti Onai dėl mokymų" in refused.content.decode()) == (410, True)
+
+
+def save_after_warning(desk: Any, address: str, theirs: dict[str, str], mine: dict[str, str]) -> None:
+    """Save two tabs that were opened together. The second is warned, and is saved again as it then stands."""
+    [field, *_others] = mine
+    opened = filled_in(desk.get(address), field)
+    assert save(desk, address, opened | theirs).status_code == 302
+    warned = desk.post(address, opened | mine)
+    assert warned.status_code != 302
+    assert save(desk, address, filled_in(warned, field)).status_code == 302
+
+
+def test_an_untouched_field_never_overwrites_through_two_conflicts_and_an_error(desk):
+    member = factories.member("Alfa", employees=46)
+    address = reverse("admin:members_member_change", args=[member.pk])
+    opened = filled_in(desk.get(address), "founded")
+    Member.objects.update(employees=60, website="https://alfa.example")
+    warned = filled_in(desk.post(address, opened | {"founded": "1999"}), "founded")
+    assert (warned["employees"], warned["founded"]) == ("60", "1999")
+
+    invalid = filled_in(desk.post(address, warned | {"founded": "99"}), "founded")
+    Member.objects.update(employees=77)
+    warned_again = desk.post(address, invalid | {"founded": "1999"})
+    assert WARNED in warned_again.text
+    assert desk.post(address, filled_in(warned_again, "founded")).status_code == 302
+    assert Member.objects.values_list("employees", "website", "founded").get() == (77, "https://alfa.example", 1999)
+
+
+def test_the_old_value_can_be_typed_again_after_the_warning(desk):
+    member = factories.member("Alfa", employees=46)
+    address = reverse("admin:members_member_change", args=[member.pk])
+    opened = filled_in(desk.get(address), "founded")
+    Member.objects.update(employees=77)
+    warned = desk.post(address, opened | {"founded": "1999"})
+    assert desk.post(address, filled_in(warned, "founded") | {"employees": "46"}).status_code == 302
+    assert Member.objects.get().employees == 46
+
+
+@pytest.mark.parametrize("is_ticked", [True, False])
+def test_saving_again_keeps_the_others_ticks_lists_and_files(desk, is_ticked):
+    member = factories.member("Alfa", takes_messages=not is_ticked, offers=["litavimas"], logo="logos/old.png")
+    old, new = (Area.objects.create(slug=name, name_lt=name, name_en=name) for name in ("sena", "nauja"))
+    member.areas.set([old])
+    address = reverse("admin:members_member_change", args=[member.pk])
+    opened = filled_in(desk.get(address), "founded")
+    theirs = {"takes_messages": is_ticked, "offers": ["lankstymas", "dažymas"], "logo": "logos/new.png"}
+    Member.objects.update(**theirs)
+    member.areas.set([new])
+    warned = desk.post(address, opened | {"founded": "1999"})
+    assert desk.post(address, filled_in(warned, "founded")).status_code == 302
+    assert Member.objects.values(*theirs, "founded").get() == {**theirs, "founded": 1999}
+    assert list(member.areas.all()) == [new]
+
+
+def test_saving_again_keeps_the_others_change_in_the_same_inline_row(desk):
+    address, field, role = role_on_the_members_page(None)
+    successor = factories.person("jonas@example.org")
+    save_after_warning(desk, address, {"representatives-0-user": str(successor.pk)}, {field: "owner"})
+    assert (Representative.objects.get().user, role()) == (successor, "owner")
+
+
+def test_saving_again_keeps_the_others_text_and_times_of_an_event(desk):
+    event = factories.event()
+    end = timezone.localtime(event.ends_at) + timedelta(hours=1)
+    theirs = {"body_lt_html": "<p>Kitas tekstas</p>", "ends_at": f"{end:%Y-%m-%dT%H:%M}"}
+    save_after_warning(desk, reverse("admin:news_post_change", args=[event.pk]), theirs, {"title_lt": "Kitas"})
+    event.refresh_from_db()
+    assert (event.body_lt, event.ends_at, event.title_lt) == ("Kitas tekstas", end, "Kitas")
+
+
+def test_saving_again_puts_no_proposed_name_over_the_others_meeting(desk):
+    address, field, days = rule(None)
+    theirs = {"way": "meetings", "body_lt": "Taryba", "body_en": "Council"}
+    save_after_warning(desk, address, theirs, {field: "20"})
+    assert (DecisionRule.current().body_lt, days()) == ("Taryba", 20)
+
+
+def test_renaming_again_keeps_the_others_legal_name(desk):
+    address = f"/admin/members/member/{factories.member('Alfa').pk}/rename/"
+    save_after_warning(desk, address, {"legal_name": "UAB „Beta“"}, {"name": "Beta"})
+    assert Member.objects.values_list("name", "legal_name").get() == ("Beta", "UAB „Beta“")

@@ -286,7 +286,7 @@ def test_the_form_reports_a_change_by_the_author_even_if_it_is_untouched(desk, a
     assert "Kitas tekstas" in form_errors(response)
     assert f"proposal={proposed.pk}" in response.context["form_url"]
     desk.post(edit_url(proposed), as_shown(response.context["adminform"].form))
-    assert Post.objects.values_list("body_lt", "members_only").get() == (proposed.body, True)
+    assert Post.objects.values_list("body_lt", "members_only").get() == ("Kitas tekstas", True)
 
 
 @pytest.mark.parametrize("reason", ["jau prasidėjo", "nebeatstovauja"])
