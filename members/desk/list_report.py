@@ -1,5 +1,6 @@
 """The report "List of members", which tells an agency or an auditor who the members were on a given day."""
 
+from collections import defaultdict
 from datetime import date
 from functools import partial
 
@@ -26,7 +27,7 @@ from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_today
 from cluster_portal.reports.permissions import first_recorded_day
 from cluster_portal.reports.tables import ReportRow
 from members.desk.reports import uncounted_members_on
-from members.models import Member, MembershipStep
+from members.models import Member, MemberEvent, MembershipStep
 
 Kind = MembershipStep.Kind
 TITLE = gettext_lazy("List of members")
@@ -91,7 +92,8 @@ def _download(day: date, extension: str) -> HttpResponse:
 
 def list_of_members(day: date) -> Report:
     members = Member.objects.on(day).select_related("municipality").prefetch_related("steps")
-    rows = [_member_row(member, day) for member in members]
+    names = _names_since(day)
+    rows = [_member_row(member, day, names[member.pk]) for member in members]
     columns = [capfirst(label) for label in (_("company code"), _("type of organisation"), _("municipality"))]
     columns.append(_("Member since"))
     listing = Listing(str(TITLE), _("Member"), columns, rows, has_words=True, number_heading=_("No."))
@@ -113,13 +115,27 @@ def list_of_members(day: date) -> Report:
     )
 
 
-def _member_row(member: Member, day: date) -> ReportRow:
+def _names_since(day: date) -> defaultdict[int, list[str]]:
+    """Return the names that each member has had from the end of `day` until now, by its primary key."""
+    names: defaultdict[int, list[str]] = defaultdict(list)
+    revisions = MemberEvent.objects.order_by("pgh_id").values_list("pgh_obj", "pgh_created_at", "legal_name", "name")
+    for pk, saved_at, legal_name, name in revisions:
+        if timezone.localdate(saved_at) <= day:
+            names[pk].clear()
+        names[pk].append(legal_name or name)
+    return names
+
+
+def _member_row(member: Member, day: date, names: list[str]) -> ReportRow:
     joined_on = _start_of_membership(member, day)
-    remark = ""
+    remarks = []
     if _was_suspended(member, joined_on or date.min, day):
-        remark = _("Suspended on that day")
+        remarks.append(_("Suspended on that day"))
+    for name in dict.fromkeys(names):
+        if name not in (member.name, member.legal_name, *member.mistaken_names):
+            remarks.append(_("Former name: %(name)s") % {"name": name})
     values = [member.company_code or "–", member.get_kind_display(), str(member.municipality or "–"), joined_on]
-    return ReportRow(member.legal_name or member.name, values, caveat=remark)
+    return ReportRow(member.legal_name or member.name, values, caveat=". ".join(remarks))
 
 
 def _start_of_membership(member: Member, day: date) -> date | None:

@@ -4,6 +4,7 @@ from datetime import date, timedelta
 from io import BytesIO
 
 import pytest
+from django.utils import timezone
 from openpyxl import load_workbook
 
 from cluster_portal.identity.current import identity
@@ -12,6 +13,7 @@ from cluster_portal.reports.permissions import first_recorded_day
 from members.desk import reports
 from members.desk.list_report import list_of_members
 from members.desk.steps import apply_step_by_kind
+from members.models import Member
 from tests.support import factories, pdf
 from tests.support.markup import markup
 from tests.support.members.register import remove
@@ -111,3 +113,17 @@ def test_the_pdf_numbers_its_rows_and_its_signature_shares_a_page_with_the_last_
         assert "parašas" in pages[-1]
         pages_seen.add(len(pages))
     assert pages_seen == {1, 2}
+
+
+def test_a_member_that_was_renamed_since_that_day_has_its_former_name_too():
+    member = member_with_history("Alfa", "suspend 2024-02-01", legal_name="UAB Alfa")
+    Member.objects.update(legal_name="UAB Alfa grpė")
+    Member.objects.update(legal_name="UAB Alfa grupė", mistaken_names=["UAB Alfa grpė"])
+    [row] = list_of_members(YEAR_END).listings()[0].rows
+    assert row.label == "UAB Alfa grupė"
+    assert row.caveat == "Tą dieną narystė buvo sustabdyta. Ankstesnis pavadinimas: UAB Alfa"
+
+    renamed_on = timezone.localdate(member.events.latest("pgh_id").pgh_created_at)
+    Member.objects.update(mistaken_names=[])
+    [row] = list_of_members(renamed_on + timedelta(days=1)).listings()[0].rows
+    assert row.caveat == "Tą dieną narystė buvo sustabdyta"
