@@ -21,6 +21,7 @@ class IssueCertificate(Step[Member]):
     """Issue a certificate to an active member, which revokes its current one."""
 
     title = _("Issue a certificate")
+    stale = _("A certificate has just been issued to this member, so nothing was done. Issue another only if needed.")
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
@@ -28,6 +29,9 @@ class IssueCertificate(Step[Member]):
         if record.status != Member.Status.ACTIVE:
             return gettext("Only an active member gets a certificate.")
         return ""
+
+    def state(self) -> str:
+        return str(self.record.certificates.count())
 
     def preview(self) -> Preview:
         member = self.record

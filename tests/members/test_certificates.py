@@ -15,6 +15,7 @@ from members.certificates import issue_certificate
 from members.desk.steps import apply_step_by_kind
 from members.models import Certificate, Member
 from tests.support import factories
+from tests.support.forms import filled_in
 
 pytestmark = pytest.mark.django_db
 
@@ -88,3 +89,14 @@ def test_one_from_before_the_member_left_and_came_back_is_not_valid(client, coor
     client.force_login(owner)
     listed = client.get(reverse("edit-organisation", args=[member.slug])).content.decode()
     assert reverse("certificate-pdf", args=[certificate.token]) not in listed
+
+
+def test_the_second_of_two_who_issue_a_certificate_is_told_of_the_first(desk):
+    page = reverse("admin:members_certificate_issue", args=[factories.member("Alfa").pk])
+    opened = filled_in(desk.get(page))
+    desk.post(page, opened)
+    told = desk.post(page, opened)
+    assert Certificate.objects.get().is_valid
+    assert "ką tik išduotas" in told.text
+    assert desk.post(page, filled_in(told)).status_code == 302
+    assert Certificate.objects.count() == 2
