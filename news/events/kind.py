@@ -15,7 +15,7 @@ from cluster_portal.base.required import require_not_none
 from members.models import User
 from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
-from news.events.desk.after_edit import notify_of_change, warn_of_remaining_guests
+from news.events.desk.after_edit import clear_arrivals_if_postponed, notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing
@@ -79,6 +79,7 @@ class EventKind(PostKind):
         if post.members_only and not before.members_only and not post.is_hidden:
             warn_of_remaining_guests(request, post)
         if has_changed:
+            clear_arrivals_if_postponed(request, post)
             notify_of_change(request, post, before)
 
     # The rest of the desk

@@ -2,6 +2,7 @@
 
 from django.contrib import messages
 from django.http import HttpRequest
+from django.utils import timezone
 from django.utils.translation import gettext
 
 from news.events import registering
@@ -24,6 +25,13 @@ def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
         messages.warning(request, sentence)
     for sentence in warnings_after_change(post, before):
         messages.warning(request, sentence)
+
+
+def clear_arrivals_if_postponed(request: HttpRequest, post: Post) -> None:
+    """Untick everybody who has arrived if the event's day is now in the future, and tell the coordinator."""
+    is_on_later_day = timezone.localdate(post.starts_at) > timezone.localdate()
+    if is_on_later_day and post.registrations.filter(attended=True).update(attended=False):
+        messages.warning(request, gettext("The arrivals were cleared, because the event is now on a later day."))
 
 
 def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
