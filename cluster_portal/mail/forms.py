@@ -74,7 +74,7 @@ class AnnouncementsForm(Prompts, forms.Form):
 
     announcements = forms.MultipleChoiceField(
         label=_("Announcements"),
-        choices=Announcement.choices,
+        choices=lambda: [(one.value, one.full_label) for one in Announcement],
         widget=forms.CheckboxSelectMultiple,
         required=False,
         help_text=_("Decisions and questions that concern you are always sent."),

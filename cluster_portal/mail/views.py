@@ -96,7 +96,7 @@ def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
             return HttpResponseRedirect(request.path, status=303)
     context = {
         "address": address,
-        "announcement": Announcement(announcement).label,
+        "announcement": Announcement(announcement).full_label,
         "has_left": Subscription.objects.filter(address=address, announcement=announcement, wanted=False).exists(),
     }
     response = render_in_language(language, request, "mail/leave.html", context)

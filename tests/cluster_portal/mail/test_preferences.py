@@ -4,10 +4,13 @@ import re
 from email import message_from_bytes, policy
 
 import pytest
+from django.core import signing
+from django.urls import reverse
+from django.utils import translation
 
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.mime import message_bytes
-from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription
+from cluster_portal.mail.models import LEAVE_SALT, BadAddress, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from news.models import Post
 
@@ -151,3 +154,15 @@ def test_one_letter_for_all_is_each_ones_own_however_long_its_lines(announce, le
             assert mail.leave_url in words
             assert require_not_none(message.get_body([kind])).get_content().split() == words.split()
         assert b"leave.invalid" not in message_bytes(mail)
+
+
+@pytest.mark.parametrize("announcement", ["mailings", "news"])
+def test_the_pages_name_all_that_stops(client, applicant, announcement):
+    token = signing.Signer(salt=LEAVE_SALT).sign_object(["a@example.org", announcement, "en"])
+    before = client.get(f"/mail/leave/{token}/", follow=True)
+    after = client.post(f"/mail/leave/{token}/", follow=True)
+    client.force_login(applicant)
+    with translation.override("en"):
+        choices = client.get(reverse("announcements"))
+    for page in (before, after, choices):
+        assert "invitations to events and partner searches" in page.text
