@@ -14,6 +14,7 @@ from django.utils.translation import get_language, gettext
 
 from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
+from members.directory.dead_links import remove_links_to_inactive_members
 from news.models import Post
 
 POSTS_IN_FEED = 20
@@ -42,7 +43,7 @@ def feed(request: HttpRequest) -> HttpResponse:
     for post in Post.objects.published().in_news().select_related("member")[:POSTS_IN_FEED]:
         source = render_to_string("news/source.html", {"post": post}).strip()
         facts = render_to_string("news/facts.html", {"post": post}).strip()
-        html_with_absolute_urls = LOCAL_URL.sub(rf'\1="{site}/', post.html)
+        html_with_absolute_urls = LOCAL_URL.sub(rf'\1="{site}/', remove_links_to_inactive_members(post.html))
         news.add_item(
             title=post.title,
             link=site + post.get_absolute_url(),

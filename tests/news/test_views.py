@@ -150,3 +150,12 @@ def test_the_link_to_the_newer_post_skips_events(client, db):
     factories.event(published_at=timezone.now() - timedelta(days=2))
     newer = make_post("nauja", 1)
     assert client.get("/naujienos/sena/").context["newer"] == newer
+
+
+def test_the_feed_has_no_link_to_a_member_that_has_left(client, db):
+    left = factories.member("Alfa", status="former")
+    active = factories.member("Beta")
+    make_post("nariai", body_lt=f"[Alfa]({left.get_absolute_url()}) ir [Beta]({active.get_absolute_url()})")
+    feed = ElementTree.fromstring(client.get("/naujienos/atom.xml").content)
+    summary = html.fromstring(feed.findtext("a:entry/a:summary", "", ATOM))
+    assert (summary.text_content(), summary.xpath("//a/text()")) == ("Alfa ir Beta", ["Beta"])
