@@ -12,6 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.urls import is_valid_path
+from django.utils.text import slugify
 from django.utils.translation import gettext as _
 from django.views import csrf, defaults
 
@@ -29,13 +30,19 @@ def page_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
 
     The redirect is temporary, because the slug may be given to another post.
     """
-    slug = request.path.rstrip("/").rpartition("/")[2]
-    # `CommonMiddleware` redirects a URL of the portal that only lacks its final slash.
-    is_own_url = request.resolver_match or is_valid_path(f"{request.path_info}/")
-    if request.method in ("GET", "HEAD") and slug_re.match(slug) and not is_own_url:
+    ending = request.path.rstrip("/").rpartition("/")[2]
+    if request.resolver_match:
+        # The former website may have had pages where the portal has its members or posts.
+        is_own_url = request.resolver_match.kwargs != {"slug": ending}
+    else:
+        # `CommonMiddleware` redirects a URL of the portal that only lacks its final slash.
+        is_own_url = bool(is_valid_path(f"{request.path_info}/"))
+    if request.method in ("GET", "HEAD") and "." not in ending and not is_own_url:
         with suppress(InterfaceError, OperationalError):
-            if post := find_public_post(slug):
-                return redirect(post)
+            # An old address may have Lithuanian letters, which a slug cannot.
+            for slug in dict.fromkeys([ending, slugify(ending)]):
+                if slug_re.match(slug) and (post := find_public_post(slug)):
+                    return redirect(post)
     return defaults.page_not_found(request, exception)
 
 

@@ -11,6 +11,7 @@ from cluster_portal.identity.models import Identity
 from members.directory.schema_org import cluster_json_ld
 from members.models import User
 from news.models import Post
+from tests.support import factories
 from tests.support.identity.desk import save
 from tests.support.news.pages.factories import page
 from tests.support.news.posts import make_post
@@ -78,6 +79,12 @@ def test_the_settings_link_to_the_webmasters_page_in_each_users_language(desk):
         ("/en/2019/paroda/", "/en/news/paroda/"),
         ("/apie-mus/projektai/", "/p/projektai/"),
         ("/2019/muge/", "/naujienos/paroda/"),
+        ("/post/mugė", "/naujienos/paroda/"),
+        ("/post/„Muge\N{COMBINING DOT ABOVE}“", "/naujienos/paroda/"),
+        ("/naujienos/Paroda/", "/naujienos/paroda/"),
+        ("/nariai/projektai/", "/p/projektai/"),
+        ("/en/members/projektai/", "/en/p/projektai/"),
+        ("/2019/ES_parama/", "/p/ES_parama/"),
     ],
 )
 def test_an_address_of_the_former_website_leads_to_its_post_or_page(client, old, new):
@@ -85,15 +92,20 @@ def test_an_address_of_the_former_website_leads_to_its_post_or_page(client, old,
     renamed.slug = "paroda"
     renamed.save()
     page("projektai")
+    page("ES_parama")
     for response in (client.get(old), client.head(old)):
         assert (response.status_code, response.url) == (302, new)
-    assert client.post(old).status_code == 404
+    assert client.post(old).status_code in (404, 405)
 
 
 def test_the_portals_own_addresses_come_first(client):
     page("apie")
     assert client.get("/apie").url == "/apie/"
-    assert client.get("/nariai/apie/").status_code == 404
+    page("rasyti")
+    assert client.get("/nariai/nera/rasyti/").status_code == 404
+    page("alfa")
+    factories.member("Alfa")
+    assert client.get("/nariai/alfa/").status_code == 200
 
 
 def test_a_post_that_is_not_public_answers_as_if_it_did_not_exist(client):
