@@ -26,7 +26,7 @@ from cluster_portal.pages.home import home
 from cluster_portal.pages.media import serve_picture
 from cluster_portal.pages.sitemaps import sitemap
 from members.accounts.demo_roles import try_as_view
-from members.accounts.log_in_by_code import AddressView, CodeView
+from members.accounts.log_in_by_code import AddressView, CodeView, LogInView
 from members.accounts.lost_factor import reset_second_factor_view
 from members.accounts.one_time_link import one_time_log_in_view
 from members.accounts.second_factor import dismiss_setup_prompt_view
@@ -173,6 +173,7 @@ urlpatterns = [
         path(
             pgettext_lazy("url", "set-up/link/<str:token>/"), allow_before_setup(set_up_link_view), name="set-up-link"
         ),
+        path(pgettext_lazy("url", "account/"), include([path("login/", LogInView.as_view(), name="account_login")])),
         # One page serves people with and without an account. It replaces allauth's separate log-in and sign-up pages.
         path(pgettext_lazy("url", "account/login/code/"), AddressView.as_view(), name="account_request_login_code"),
         path(

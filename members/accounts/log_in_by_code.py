@@ -10,10 +10,11 @@ from typing import Any
 from allauth.account.adapter import get_adapter
 from allauth.account.forms import ConfirmLoginCodeForm, RequestLoginCodeForm
 from allauth.account.internal.flows.login_by_code import LoginCodeVerificationProcess
+from allauth.account.internal.stagekit import stash_login
 from allauth.account.models import EmailAddress, Login
-from allauth.account.stages import LoginByCodeStage, LoginStageController
+from allauth.account.stages import LoginByCodeStage, LoginStage, LoginStageController
 from allauth.account.utils import get_login_redirect_url
-from allauth.account.views import ConfirmLoginCodeView, RequestLoginCodeView, login
+from allauth.account.views import ConfirmLoginCodeView, LoginView, RequestLoginCodeView, login
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.db import IntegrityError, transaction
@@ -72,6 +73,16 @@ def get_or_create_verified_user(address: str) -> User:
         if violated_constraint(error) not in UNIQUE_EMAIL_CONSTRAINTS:
             raise
         return User.objects.get(email__iexact=address)
+
+
+class LogInView(LoginView):
+    """allauth's log-in page, which keeps the `next` URL when it leads on to a code that is already awaited."""
+
+    def _redirect_to_pending_stage(self, request: HttpRequest, stage: LoginStage) -> HttpResponse:
+        # The page of the second factor reads the URL from the session, and that of the emailed code from its own URL.
+        stage.login.redirect_url = self.get_next_url() or stage.login.redirect_url
+        stash_login(request, stage.login)
+        return redirect(self.passthrough_next_url(super()._redirect_to_pending_stage(request, stage).url))
 
 
 @method_decorator(login_not_required, name="dispatch")

@@ -8,6 +8,8 @@ import threading
 
 import pytest
 from allauth.account.models import EmailAddress
+from allauth.mfa.recovery_codes.internal.auth import RecoveryCodes
+from allauth.mfa.totp.internal.auth import TOTP, generate_totp_secret
 from django.db import connection
 from django.test import Client
 from django.urls import reverse
@@ -47,6 +49,25 @@ def test_the_log_in_page_sends_a_code_when_asked_and_on_enter_unless_a_password_
     assert Client().post(ASK, {"login": applicant.email, "password": "filled in", "code": ""}).url == ENTER
     client.post(ASK, {"login": applicant.email, "password": factories.PASSWORD})
     assert is_logged_in(client)
+
+
+@pytest.mark.parametrize("first", ["/nariams/", "/balsavimai/", ""])
+def test_a_link_that_is_opened_while_a_code_is_awaited_is_where_the_code_leads(client, first):
+    client.post(ASK, {"email": NEW, "next": first})
+    page = client.get("/nariams/", follow=True)
+    code_page, _status = page.redirect_chain[-1]
+    assert client.post(code_page, {"code": code_for(NEW)}).url == "/nariams/"
+
+
+@pytest.mark.parametrize(
+    ("link", "goal"), [("/nariams/", "/nariams/"), ("", "/balsavimai/"), ("https://example.com/", "/balsavimai/")]
+)
+def test_a_link_that_is_opened_while_a_second_factor_is_awaited_is_where_it_leads(client, applicant, link, goal):
+    TOTP.activate(applicant, generate_totp_secret())
+    [code, *_others] = RecoveryCodes.activate(applicant).get_unused_codes()
+    by_code(applicant.email, client, after="/balsavimai/")
+    factor_page = client.get(reverse("account_login", query={"next": link})).url
+    assert client.post(factor_page, {"code": code}).url == goal
 
 
 def test_a_refused_password_leaves_one_press_to_a_code(client):
