@@ -15,7 +15,8 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.db import InterfaceError, OperationalError, transaction
-from django.db.models import Q, QuerySet
+from django.db.models import Q, QuerySet, Value
+from django.db.models.functions import Replace
 from django.utils import timezone, translation
 from django.utils.translation import gettext_lazy as _
 
@@ -31,6 +32,7 @@ from members.mail.mailings import recipients_by_member, roles_for_mailing
 from members.models import Mailing, Member
 from members.people.email_roles import member_pks_in
 from members.people.emails import TO_COORDINATOR, coordinator_recipients, users_as_recipients
+from members.people.mail_kinds import PASS_ON, UNREACHABLE, WRITTEN_TO, advise_on_unwanted_messages
 from members.staff_tasks import add_task
 
 logger = logging.getLogger(__name__)
@@ -144,9 +146,12 @@ def _pass_on_message(mail: OutgoingMail) -> None:
     if member and (people := message_recipients(member)):
         queue_copies(mail, people, [f"person:{member.pk}"])
         return
-    # The text is addressed to the member, so only the subject can tell the staff what to do with it.
+    # The text was rendered for the member, so the sentences that are not true for the staff are replaced.
     with translation.override(mail.language):
         prefix = _("Please pass on to the member") + " – "
+        for old, new in ((advise_on_unwanted_messages(), PASS_ON), (WRITTEN_TO, UNREACHABLE)):
+            bodies = {name: Replace(name, Value(str(old)), Value(str(new))) for name in ("text", "html")}
+            Content.objects.filter(mails=mail).update(**bodies)
     subject = prefix + mail.full_subject.removeprefix(prefix)
     Content.objects.filter(mails=mail).update(subject=subject[:SUBJECT_LENGTH])
     queue_copies(mail, users_as_recipients(staff_with_access(DeskArea.MEMBERS)), ["desk:members"])

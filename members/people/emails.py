@@ -36,7 +36,7 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.people.languages import account_languages, address_as_recipient
-from members.people.mail_kinds import ABOUT_MEMBERSHIP
+from members.people.mail_kinds import ABOUT_MEMBERSHIP, UNREACHABLE
 from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
@@ -267,11 +267,14 @@ def email_message_to_member(
     same message twice. The copy's row in the outbox is not linked to the member, so that it does not reveal who was
     written to.
     """
+    context: dict[str, object] = {"member": member, "by": by, "sender": sender, "text": text, "is_passed_on": not to}
+    if not to:
+        context["got_because"] = UNREACHABLE
     queue_mails(
         key=f"message:{key}",
         recipients=to or users_as_recipients(staff_with_access(DeskArea.MEMBERS)),
         template="members/emails/message",
-        context={"member": member, "by": by, "sender": sender, "text": text, "is_passed_on": not to},
+        context=context,
         topic=organisation_topic(member),
         kind=LETTER,
         confidential=True,

@@ -68,6 +68,13 @@ def name_and_email(person: User) -> str:
     return f"{name} ({person.email})"
 
 
+def advise_on_unwanted_messages() -> str:
+    return _(
+        "If the message is abusive or unwanted advertising, forward this email to the coordinator: %(address)s. You can"
+        " turn such messages off in the portal, on the page “My organisation”."
+    ) % {"address": identity().contact_email or identity().sender_email}
+
+
 def _describe_who_changed(context: Context) -> str:
     if not context["by"]:
         return str(_("Changed on the server, not in the portal."))
@@ -245,7 +252,9 @@ PEOPLE_CHANGED = (
     CONTACTS,
 )
 REQUEST = main_link_placeholder(_("link: the request"), context_value_getter("request.get_absolute_url"))
-PASS_ON = _("Nobody acts for this organisation in the portal yet. Please pass the message on.")
+PASS_ON = _("Nobody at this organisation can be reached, so the message came to you. Please pass it on.")
+WRITTEN_TO = _("You received this email because somebody wrote to your organisation in the cluster’s portal.")
+UNREACHABLE = _("You received this email because nobody at this organisation can be reached through the portal.")
 ABOUT_MEMBERSHIP = _("You received this email because it concerns your organisation’s membership of the cluster.")
 TO_MEMBERS = _("You received this email because your organisation belongs to the cluster.")
 
@@ -428,9 +437,14 @@ KINDS = [
             _("the coordinator’s address"),
             "info@example.org",
             lambda _context: identity().contact_email or identity().sender_email,
-            required=True,
         ),
-        reason=_("You received this email because somebody wrote to your organisation in the cluster’s portal."),
+        Placeholder(
+            "advice",
+            _("to the member: what to do about unwanted messages"),
+            lazy(advise_on_unwanted_messages, str)(),
+            lambda context: "" if context["is_passed_on"] else advise_on_unwanted_messages(),
+        ),
+        reason=WRITTEN_TO,
     ),
     define_email_kind(
         "members/emails/message_to_coordinator",

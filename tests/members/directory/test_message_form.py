@@ -12,6 +12,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.mail.delivery import deliver_due
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.directory import message_form
 from members.models import Member, ReceivedMessage, Representative, Tag, User
 from tests.support import factories, longest_values
@@ -175,6 +176,30 @@ def test_who_keeps_the_page_switches_it_off_and_what_was_being_typed_is_given_ba
     assert client.get(WRITE).status_code == 410
 
 
+@pytest.mark.parametrize(
+    ("language", "why", "for_members"),
+    [
+        ("lt", "gavote, nes per portalą nepavyksta pasiekti", "persiųskite|Mano organizacija|Jūsų organizacijai"),
+        ("en", "because nobody at this organisation can be reached", "forward this|My organisation|your organisation"),
+    ],
+)
+@pytest.mark.parametrize("leaves_later", [False, True])
+def test_the_coordinator_is_told_why_she_got_a_members_message(
+    client, writer, coordinator, language, why, for_members, leaves_later
+):
+    alfa = factories.member("Alfa", email="", contact_email="")
+    if leaves_later:
+        Representative.objects.create(member=alfa, user=factories.person("jonas@example.org"), role="owner")
+    User.objects.update(language=language)
+    log_in(client, writer).post(WRITE, typed())
+    alfa.representatives.all().delete()
+    check_unsent_emails()
+    mail = mails()[coordinator.email]
+    for body in (mail.text, mail.html):
+        assert why in body
+        assert re.findall(for_members, body) == []
+
+
 def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coordinator(client, writer, coordinator):
     alfa = factories.member("Alfa", email="info@alfa.lt", contact_email="kontaktai@alfa.lt")
     log_in(client, writer).post(WRITE, typed())
@@ -183,12 +208,12 @@ def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coor
     assert readers() == {"kontaktai@alfa.lt", "info@alfa.lt"}
     Member.objects.filter(pk=alfa.pk).update(email="")
     client.post(WRITE, typed())
-    assert "perduoti žinutę" in mails()["coordinator@example.org"].text
+    assert "Prašome ją perduoti" in mails()["coordinator@example.org"].text
     OutgoingMail.objects.all().delete()
     Representative.objects.create(member=alfa, user=factories.person("balsas@example.org"), role="voter")
     client.post(WRITE, typed())
     assert readers() == {"balsas@example.org"}
-    assert "perduoti žinutę" not in mails()["balsas@example.org"].text
+    assert "Prašome ją perduoti" not in mails()["balsas@example.org"].text
     BadAddress.objects.create(address="balsas@example.org", answer="550")
     assert "koordinatorius perduos" in client.get(WRITE).content.decode()
     Member.objects.filter(pk=alfa.pk).update(email="info@alfa.lt", status="suspended")
