@@ -408,10 +408,15 @@ KINDS = [
         reason=GAVE_ADDRESS,
     ),
     _define_mail_kind("application_waiting", _("To the coordinator: a new application"), DESK),
-    _define_mail_kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED),
+    _define_mail_kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED, is_typed=True),
     _define_mail_kind("draft_reminder", _("To the applicant: your application is not finished"), APPLICATION),
     _define_mail_kind(
-        "information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION, comes_first=True
+        "information_requested",
+        _("To the applicant: a question"),
+        *QUESTION,
+        APPLICATION,
+        comes_first=True,
+        is_typed=True,
     ),
     _define_mail_kind(
         "answer_reminder",
@@ -420,7 +425,9 @@ KINDS = [
         APPLICATION,
         deadline=_end_of_time_to_answer,
     ),
-    _define_mail_kind("application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK),
+    _define_mail_kind(
+        "application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK, is_typed=True
+    ),
     _define_mail_kind("please_vote", _("To founders: please vote"), *CALL, deadline=end_of_voting, comes_first=True),
     _define_mail_kind("ballot_reminder", _("To founders: a reminder to vote"), *CALL, deadline=end_of_voting),
     _define_mail_kind(

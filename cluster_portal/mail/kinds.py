@@ -66,6 +66,9 @@ class EmailKind:
     announcement: str = ""
     # Somebody has just asked for it and is waiting, so it is sent before other emails and ahead of MAIL_RATE.
     urgent: bool = False
+    # It exists to carry a message, question or answer that a person typed and sent, so it is not marked as automatic
+    # (RFC 3834), which help desks hold back. A decision that quotes its reason is the portal's own notice.
+    is_typed: bool = False
     # The desk lists its text among the first, because many people read it.
     comes_first: bool = False
     # Whether a user who works on the settings may see and edit its text.

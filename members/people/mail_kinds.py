@@ -394,6 +394,7 @@ KINDS = [
         text_placeholder("message", _("the text that was written"), _("We meet on 14 May."), "message", required=True),
         reason=GAVE_ADDRESS,
         valid_for=MemberInvitation.VALID_FOR_CONTACT,
+        is_typed=True,
     ),
     define_email_kind(
         "members/emails/people_changed",
@@ -445,6 +446,7 @@ KINDS = [
             lambda context: "" if context["is_passed_on"] else advise_on_unwanted_messages(),
         ),
         reason=WRITTEN_TO,
+        is_typed=True,
     ),
     define_email_kind(
         "members/emails/message_to_coordinator",
@@ -452,6 +454,7 @@ KINDS = [
         *MESSAGE_AUTHOR,
         TEXT,
         reason=_("You received this email because somebody wrote to the coordinator in the cluster’s portal."),
+        is_typed=True,
     ),
     define_email_kind(
         "members/emails/message_code",
@@ -529,6 +532,7 @@ KINDS = [
         TEXT,
         reason=TO_MEMBERS,
         announcement=Announcement.MAILINGS,
+        is_typed=True,
     ),
     define_email_kind(
         "members/emails/notice",
@@ -539,6 +543,7 @@ KINDS = [
             "duty", _("why nobody can refuse it"), _("the statutes ask for it"), "mailing.duty", required=True
         ),
         reason=TO_MEMBERS,
+        is_typed=True,
     ),
 ]
 TOPICS: Topics = {

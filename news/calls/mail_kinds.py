@@ -121,6 +121,7 @@ KINDS = [
             main_link_placeholder(_("link: the answers on the partner search’s page"), _answers_url),
         ),
         reason=_("You received this email because you proposed this partner search."),
+        is_typed=True,
     ),
     EmailKind(
         "news/emails/call_message",
@@ -131,6 +132,7 @@ KINDS = [
             text_placeholder("text", _("what the coordinator wrote"), _("We meet on Monday."), "text", required=True),
         ),
         reason=ANSWERED,
+        is_typed=True,
     ),
     EmailKind(
         "news/emails/call_closes",

@@ -153,5 +153,6 @@ KINDS = [
         "event_message",
         _("Event: the coordinator writes to the participants"),
         text_placeholder("text", _("what the coordinator wrote"), _("Please bring a laptop."), "text", required=True),
+        is_typed=True,
     ),
 ]

@@ -28,6 +28,7 @@ KINDS = [
             GET_IN_TOUCH,
         ),
         reason=PROPOSED,
+        is_typed=True,
     ),
     EmailKind(
         "news/emails/proposal_dropped", _("Proposed post: its draft is deleted"), (TITLE, GET_IN_TOUCH), reason=PROPOSED

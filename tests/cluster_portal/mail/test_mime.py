@@ -1,6 +1,8 @@
 """Tests of how emails are encoded, against an SMTP server that rejects lines longer than 998 octets."""
 
 import re
+from email import message_from_bytes
+from email.header import decode_header, make_header
 
 import pytest
 from django.db.models import Value
@@ -134,6 +136,63 @@ def test_a_line_without_an_end_arrives_whole(inbox):
 def test_a_long_subject_is_folded(inbox, subject):
     ask("Kiek?", Words(subject, "{question}"))
     assert delivered(inbox)[2] == subject
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "Šiaurės Lietuvos pažangiosios gamybos ir inžinerijos klasteris",
+        'VšĮ „Žalias slėnis“, Vilnius (A) "B" ir <c@example.org>; Co. klasteris',
+        'Alfa, "Beta" & Co.',
+        "ž" * 100,
+        "🏭" * 100,
+    ],
+    ids=["words", "punctuation", "ASCII", "one word", "emoji"],
+)
+def test_a_long_name_and_subject_arrive_in_encoded_words_of_at_most_75_characters(inbox, name):
+    Identity.objects.update(name_lt=name, sender_name="", sender_address="portalas@example.org")
+    subject = f"{name}: {'ąžuolynas' * 15}"
+    ask("Kiek?", Words(subject, "{question}"))
+    assert delivered(inbox)[2] == subject
+    [(_recipient, message)] = inbox.mails
+    lines = [line for title, value in message.raw_items() for line in f"{title}: {value}".splitlines()]
+    assert [line for line in lines if "=?" in line and len(line) > 76] == []
+    [sender] = message["From"].addresses
+    assert sender.addr_spec == "portalas@example.org"
+    if " " in name:
+        assert sender.display_name == name
+    else:
+        # Python's newer parser puts a space between two encoded words of a name, against RFC 2047, 6.2.
+        decoded = make_header(decode_header(dict(message.raw_items())["From"]))
+        assert str(decoded) == f"{name} <portalas@example.org>"
+
+
+@pytest.mark.parametrize(
+    ("template", "header"),
+    [
+        ("members/emails/message", None),
+        ("members/emails/message_to_coordinator", None),
+        ("members/emails/mailing", None),
+        ("members/emails/notice", None),
+        ("members/emails/contact_invitation", None),
+        ("applications/emails/applicant_asks", None),
+        ("applications/emails/information_requested", None),
+        ("applications/emails/application_answered", None),
+        ("news/emails/event_message", None),
+        ("news/emails/call_message", None),
+        ("news/emails/call_answer", None),
+        ("news/emails/proposal_returned", None),
+        ("members/emails/message_copy", "auto-generated"),
+        ("applications/emails/answer_reminder", "auto-generated"),
+        ("applications/emails/question_please_vote", "auto-generated"),
+        ("account/email/login_code", "auto-generated"),
+        ("", "auto-generated"),
+    ],
+)
+def test_a_text_that_a_person_typed_and_sent_is_not_marked_as_automatic(template, header):
+    ask("Kiek?")
+    Content.objects.update(template=template)
+    assert message_from_bytes(message_bytes(OutgoingMail.objects.get()))["Auto-Submitted"] == header
 
 
 def test_the_server_is_told_domains_in_ascii(inbox):
