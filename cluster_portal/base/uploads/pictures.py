@@ -22,6 +22,10 @@ REFUSALS = {
         "The drawing has text, which the portal would set in another typeface. In your drawing program convert the text"
         " to outlines, or save the logo as PNG, and try again."
     ),
+    "effects": gettext_lazy(
+        "The drawing has colours or effects that the portal cannot show as a browser does. Save the logo as PNG and try"
+        " again."
+    ),
     "unseen": gettext_lazy(
         "The logo can hardly be seen on white, where the portal shows it. Choose one for a light background."
     ),

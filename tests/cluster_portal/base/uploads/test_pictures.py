@@ -214,6 +214,55 @@ def test_a_logo_that_would_not_be_seen_on_white_is_refused(ground, letters, is_t
             pictures.reencode_in_sandbox(encoded(logo), MEGABYTE, 480)
 
 
+def drawing(attributes: str, before: str = "") -> bytes:
+    square = f'<rect class="a" width="10" height="10" {attributes}/>'
+    return f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10">{before}{square}</svg>'.encode()
+
+
+RED_GRADIENT = '<linearGradient id="a" {}><stop stop-color="red"/></linearGradient><linearGradient id="b" href="#a"/>'
+DRAWN_WRONGLY = {
+    "a colour after its fallback": drawing('style="fill:#E8590C;fill:color(display-p3 0.85 0.39 0.17)"'),
+    "a colour in an attribute": drawing('fill="oklch(0.6 0.2 40)"'),
+    "a colour of a line": drawing('stroke="light-dark(red, blue)"'),
+    "a colour of a gradient": drawing("", '<linearGradient><stop stop-color="lab(50 60 60)"/></linearGradient>'),
+    "a colour in a class": drawing("", "<style>.a { fill: rgb(232 89 12 / 50%) }</style>"),
+    "a colour's name": drawing('fill="rebeccapurple"'),
+    "a colour without its units": drawing('fill="hsl(21 90 48)"'),
+    "a background": drawing("", "<style>svg { background: red }</style>"),
+    "a mirror image": drawing("").replace(b"viewBox", b'transform="scale(-1 1)" viewBox'),
+    "a variable": drawing('style="opacity: var(--faint, 0.5)"'),
+    "a selector": drawing("", "<style>:root { fill: red }</style>"),
+    "a condition": drawing("", "<style>@media screen { .a { fill: red } }</style>"),
+    "a transformation": drawing('style="transform: rotate(20deg)"'),
+    "a line that keeps its width": drawing('stroke="red" vector-effect="non-scaling-stroke"'),
+    "an animation": drawing("", '<circle r="5" opacity="0"><set attributeName="opacity" to="1"/></circle>'),
+    "HTML": drawing("", '<foreignObject><div xmlns="http://www.w3.org/1999/xhtml"/></foreignObject>'),
+    "a drawing within": drawing("", '<image href="data:image/svg+xml,%3Csvg/%3E"/>'),
+    "an inherited turn": drawing('fill="url(#b)"', RED_GRADIENT.format('gradientTransform="rotate(90)"')),
+}
+
+
+@pytest.mark.parametrize("what", DRAWN_WRONGLY)
+def test_a_drawing_that_would_not_look_as_in_a_browser_is_refused(what):
+    with pytest.raises(ValidationError, match=r"kaip naršyklė.*PNG"):
+        pictures.reencode_in_sandbox(DRAWN_WRONGLY[what], MEGABYTE, 48)
+
+
+@pytest.mark.parametrize(
+    "red",
+    [
+        drawing('fill="Red" stroke="none" transform="translate(0)" vector-effect="none"'),
+        drawing('style="fill: rgb(255 0 0 / 1) !important; stroke: transparent"'),
+        drawing('color="hsl(0, 100%, 50%)" fill="currentColor"'),
+        drawing("style=\"fill: url('#b')\"", RED_GRADIENT.format("")),
+        drawing("", "<style>/* fill: (any) */ svg > .a, #b { fill: #f00f }</style>"),
+        drawing('fill="red"', "<style>@media (prefers-color-scheme: dark) { .a { fill: #fff } }</style>"),
+    ],
+)
+def test_a_drawing_keeps_the_colours_that_the_renderer_knows(red):
+    assert Image.open(io.BytesIO(small_png(red))).convert("RGB").getpixel((240, 240)) == (255, 0, 0)
+
+
 def test_a_picture_that_grows_as_it_is_encoded_again_is_made_to_fit():
     noise = Image.effect_noise((600, 400), 90).quantize(8)
     content = encoded(noise)
