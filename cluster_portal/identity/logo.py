@@ -1,8 +1,9 @@
 """Sanitising and rendering the cluster's logo, which the code calls its "mark".
 
 A mark is always stored as SVG text. It is inlined in pages, so it must contain no scripts, styles or external
-references. An uploaded SVG is therefore parsed and rebuilt from an allowlist of shapes and attributes. Any other
-picture is stored as a small PNG embedded in an SVG. `currentColor` in a mark means the cluster's primary colour.
+references. An uploaded SVG is therefore parsed and rebuilt from an allowlist of shapes and attributes. If that
+changes its looks, it is stored like any other picture, as a small PNG embedded in an SVG. `currentColor` in the mark of
+a cluster's file means the cluster's primary colour.
 """
 
 import re
@@ -19,9 +20,8 @@ from django.utils.translation import gettext as _
 from PIL import Image
 
 from cluster_portal.base.uploads.pictures import reencode_in_sandbox
-from cluster_portal.base.uploads.reencoding import is_svg, render_svg_as_png
+from cluster_portal.base.uploads.reencoding import SVG, is_svg, render_svg_as_png
 
-SVG = "http://www.w3.org/2000/svg"
 # The limits of an SVG mark: its length in characters, and how deeply its groups may be nested.
 LENGTH_MAX = 20_000
 DEPTH_MAX = 30
@@ -82,7 +82,7 @@ NOT_SHAPES = {
 
 
 # A raster logo is scaled to fit a square of this many pixels.
-PICTURE_SIDE = 256
+PICTURE_SIDE = 480
 # This matches exactly the SVG wrapper that `logo_svg_from_upload` writes around a PNG.
 PICTURE = re.compile(
     rf'<svg xmlns="{SVG}" viewBox="0 0 (\d+) (\d+)"><image width="\d+" height="\d+" '
@@ -97,15 +97,17 @@ WIDE_ASPECT_RATIO = 2
 def logo_svg_from_upload(picture: bytes) -> str:
     """Convert an uploaded logo to safe SVG text. Raise ValidationError if it is not a usable picture.
 
-    An SVG of plain shapes is sanitised. Any other picture becomes a small PNG that is embedded in an SVG.
+    An SVG is sanitised if it then looks the same. Any other picture becomes a small PNG that is embedded in an SVG.
     """
     small = reencode_in_sandbox(picture, bytes_max=0, side=PICTURE_SIDE)
     # An upload with <image> must not reach `sanitise_logo_svg`, which accepts the PNG wrapper below without checking
     # the PNG.
     if is_svg(picture) and b"<image" not in picture:
-        # An SVG with more than plainly coloured shapes falls back to the PNG.
         with suppress(ValidationError, UnicodeDecodeError):
-            return sanitise_logo_svg(picture.decode())
+            # A browser draws a shape without a colour in black, and drawing programs rely on that.
+            shapes = recolour_logo(sanitise_logo_svg(picture.decode()), "#000")
+            if reencode_in_sandbox(shapes.encode(), bytes_max=0, side=PICTURE_SIDE) == small:
+                return shapes
     width, height = Image.open(BytesIO(small)).size
     data = b64encode(small).decode()
     return (
@@ -141,6 +143,9 @@ def sanitise_logo_svg(text: str) -> str:
         raise ValidationError(
             _("This is not an SVG drawing: its outermost element must be <svg> of the SVG namespace.")
         )
+    for element in root.iter():
+        if (name := element.tag.removeprefix(f"{{{SVG}}}")) in NOT_SHAPES:
+            raise _not_plain_error(name)
     attributes = cleaned_attributes(root)
     # The page decides the logo's size and position.
     width = attributes.pop("width", "")
@@ -159,19 +164,19 @@ def sanitise_logo_svg(text: str) -> str:
     return f'<svg xmlns="{SVG}"{format_attributes(attributes)}>{inner}</svg>'
 
 
+def _not_plain_error(name: str) -> ValidationError:
+    message = _("The drawing uses <%(name)s>. Only shapes with plain colours are allowed: export it as plain paths.")
+    return ValidationError(message % {"name": name})
+
+
 def clean_element(element: ElementTree.Element, depth: int = 1) -> str:
     """Return the sanitised markup of an SVG element, or "" if it draws nothing (scripts, comments, metadata).
 
-    Raise ValidationError for an unsupported element, such as text or a gradient, or if groups are nested too deeply.
+    Raise ValidationError for a colour that is not plain, or if groups are nested too deeply.
     """
     namespace, _brace, name = str(element.tag).rpartition("}")
     if namespace != f"{{{SVG}":
         return ""
-    if name in NOT_SHAPES:
-        raise ValidationError(
-            _("The drawing uses <%(name)s>. Only shapes with plain colours are allowed: export it as plain paths.")
-            % {"name": name}
-        )
     if name in SHAPES:
         return f"<{name}{format_attributes(cleaned_attributes(element))}/>"
     if name == "g":
@@ -201,6 +206,8 @@ def cleaned_attributes(element: ElementTree.Element) -> dict[str, str]:
         pattern = ALLOWED_ATTRIBUTES.get(name)
         if pattern and pattern.fullmatch(value):
             allowed[name] = value
+        elif pattern is PAINT:
+            raise _not_plain_error(value)
     return allowed
 
 
@@ -212,15 +219,16 @@ def format_attributes(attributes: dict[str, str]) -> str:
 def render_logo_html(mark: str, size: int, url: str = "") -> SafeString:
     """Return the HTML that shows a sanitised logo in a page, `size` pixels high.
 
-    A vector logo is inlined and takes its colour from the CSS `color`. A raster logo is loaded from `url`, or from a
-    data URL if there is none, as in a preview. Screen readers skip the logo, because the cluster's name is next to it.
+    A logo with `currentColor` is inlined and takes its colour from the CSS `color`. Any other is a picture on white, so
+    that it is seen in dark mode too. It is loaded from `url`, or from a data URL if there is none, as in a preview.
+    Screen readers skip the logo, because the cluster's name is next to it.
     """
     aspect_ratio = shown_aspect_ratio(mark)
     classes = "brand-mark"
     if aspect_ratio >= WIDE_ASPECT_RATIO:
         classes += " is-wide"
     width = round(size * aspect_ratio)
-    if PICTURE.fullmatch(mark):
+    if '"currentColor"' not in mark:
         source = url or f"data:image/svg+xml,{quote(mark)}"
         return format_html('<img class="{}" src="{}" width="{}" height="{}" alt="">', classes, source, width, size)
     attributes = format_html(

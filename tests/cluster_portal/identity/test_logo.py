@@ -50,14 +50,12 @@ def test_what_is_no_drawing_is_left_out(inner):
         'onload="alert(1)"',
         'onclick="alert(1)" tabindex="1"',
         'style="background:url(https://evil.example/a.png)"',
-        'style="fill:url(https://evil.example/a.svg#a)"',
-        'fill="url(#a)" filter="url(https://evil.example/a.svg#b)"',
-        'stroke="url(javascript:alert(1))"',
+        'filter="url(https://evil.example/a.svg#b)"',
         'class="a" id="content"',
         'xlink:href="https://evil.example/"',
         'href="data:text/html,a"',
         'transform="translate(1) url(https://evil.example/)"',
-        'fill="&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;"',
+        'opacity="&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;"',
     ],
 )
 def test_an_attribute_that_is_more_than_a_looks_is_left_out(attributes):
@@ -86,6 +84,9 @@ REFUSED = {
     "a copy of what is elsewhere": (drawing('<use href="https://evil.example/a.svg#b"/>'), "<use>"),
     "a copy in a group": (drawing("<g><g><use/></g></g>"), "<use>"),
     "a gradient": (drawing("<linearGradient/>"), "<linearGradient>"),
+    "a clip among the definitions": (drawing("<defs><clipPath/></defs>"), "<clipPath>"),
+    "a paint from elsewhere": (drawing("", 'style="fill:url(https://evil.example/a.svg#a)"'), "plain colours"),
+    "a colour that is not plain": (drawing('<path stroke="oklch(0.6 0.2 40)"/>'), "oklch(0.6 0.2 40)"),
     "text": (drawing("<text>A</text>"), "<text>"),
     "nothing": (drawing("").replace(DOT, ""), "contains no shape"),
     "groups of nothing": (drawing("<g><g/></g>").replace(DOT, ""), "contains no shape"),
@@ -156,4 +157,4 @@ def test_the_mark_takes_the_colour_of_its_place():
     ],
 )
 def test_a_drawing_is_shown_as_wide_as_it_is(view_box, shown):
-    assert shown in render_logo_html(f'<svg viewBox="{view_box}"></svg>', 40)
+    assert shown in render_logo_html(f'<svg viewBox="{view_box}" fill="currentColor"></svg>', 40)
