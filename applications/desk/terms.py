@@ -1,6 +1,5 @@
 """The page of the settings that says what an approved applicant must do."""
 
-from hashlib import sha256
 from typing import Any
 
 from django import forms
@@ -18,6 +17,7 @@ from applications.desk.rule import link_to_rules
 from applications.models import AdmissionTerms, Attachment, TermsFile
 from applications.models.terms import settings_with_entry_fee
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.editing import state_of_fields
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.documents import DocumentsField
 from cluster_portal.base.uploads.fields import check_uploads
@@ -48,7 +48,7 @@ class PapersForm(Prompts, forms.Form):
                 papers,
                 label=_("Papers to sign"),
                 help_text=_("Untick a file to remove it."),
-                initial=papers,
+                initial=list(papers),
                 required=False,
             )
         # This moves the field to the end, below the stored papers.
@@ -75,8 +75,8 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
         self.offer_papers(TermsFile.objects.all())
 
     def state(self) -> str:
-        stored = [*AdmissionTerms.objects.values_list(), *TermsFile.objects.values_list("pk")]
-        return sha256(repr(stored).encode()).hexdigest()
+        stored = {name: getattr(self.record, name) for name in self.Meta.fields}
+        return state_of_fields({**stored, "papers": TermsFile.objects.all()})
 
     def clean_asks_fee(self) -> bool:
         if self.cleaned_data["asks_fee"] and not settings_with_entry_fee().exists():

@@ -1,6 +1,5 @@
 """A member's People pages, on which its representatives invite people, change roles and leave."""
 
-import json
 from typing import Any
 
 from django import forms
@@ -11,7 +10,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.forms.editing import OptimisticLockForm, hash_field_values
+from cluster_portal.base.forms.editing import OptimisticLockForm, state_of_fields
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
 from members.people.access import describe_person_removal
 from members.people.access_list import listed_address_access_holder
@@ -77,8 +76,8 @@ class RolesForm(OptimisticLockForm):
         self.stale = _("Somebody has changed these roles since you opened this page. Now they are: %(roles)s.") % {
             "roles": labels
         }
-        initial = {"role": str(page_role), "votes": Role.VOTER in roles}
-        super().__init__(*args, state=json.dumps(hash_field_values(initial)), initial=initial, **kwargs)
+        initial = {"role": page_role, "votes": Role.VOTER in roles}
+        super().__init__(*args, state=state_of_fields(initial), initial=initial, **kwargs)
         choices = []
         if Role.OWNER in roles:
             choices.append((Role.OWNER.value, Role.OWNER.label))

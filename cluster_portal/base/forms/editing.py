@@ -48,8 +48,8 @@ class ShownStateField(forms.CharField):
 class OptimisticLockForm(Prompts, forms.Form):
     """A form that rejects the first submit if `state` has changed since the page was rendered.
 
-    The caller must lock the record before computing `state`. If that is JSON from `hash_field_values`, the rejected
-    page shows the current value in each of those fields that the user has not edited.
+    The caller must lock the record before computing `state`. If that comes from `state_of_fields`, the rejected page
+    shows the current value in each of those fields that the user has not edited.
     """
 
     # The error message for a stale page. It says what has changed and what to do.
@@ -75,14 +75,20 @@ class OptimisticLockForm(Prompts, forms.Form):
         current_state = self.initial["seen"]
         if self.data.get("seen", current_state) != current_state:
             message = self.why_stale()
-            shown = _parse_fingerprints(self.data["seen"])
-            for name in shown.keys() & cleaned.keys():
-                if _hash_submitted(cleaned[name]) == shown[name]:
-                    self.data = copy_data_with_value(self.data, name, self[name].initial)
+            self.refresh_untouched_fields()
             # The page is shown again with the current state, so that a second submit is accepted.
             self.data = copy_data_with_value(self.data, "seen", current_state)
             raise forms.ValidationError(message, code="stale")
         return cleaned
+
+    def is_as_shown(self, name: str, sent: object) -> bool:
+        return _hash_submitted(sent) == _parse_fingerprints(self.data["seen"]).get(name)
+
+    def refresh_untouched_fields(self) -> None:
+        """Show the current value in each field that the user has not edited, or the next submit would undo it."""
+        for name, sent in self.cleaned_data.items():
+            if self.is_as_shown(name, sent):
+                self.data = copy_data_with_value(self.data, name, self[name].initial)
 
 
 class OptimisticLockModelForm(Prompts, forms.ModelForm):
@@ -262,6 +268,11 @@ def writable_model_fields(record: Model | type[Model]) -> list[Field]:
 
 def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
     return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
+
+
+def state_of_fields(stored: Mapping[str, object]) -> str:
+    """Return a state from which a form can tell which of these fields the user has edited."""
+    return json.dumps({name: _hash_submitted(value) for name, value in stored.items()})
 
 
 def _hash_submitted(value: object) -> str:

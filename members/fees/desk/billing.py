@@ -12,6 +12,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.forms.editing import state_of_fields
 from cluster_portal.base.money import euros
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -31,7 +32,9 @@ class ChangeBilling(Step[Member]):
 
     title = gettext_lazy("Billing details")
     button = gettext_lazy("Save")
-    stale = gettext_lazy("Somebody has just changed these details. What you typed is kept: save again to replace them.")
+    stale = gettext_lazy(
+        "Somebody has just changed these details. Saving again replaces only the fields that you changed."
+    )
     prompts = {"email": ENTER_EMAIL, "fee_class": gettext_lazy("Choose one of the classes in the list.")}
 
     email = Billing._meta.get_field("email").formfield(
@@ -72,9 +75,7 @@ class ChangeBilling(Step[Member]):
             del self.fields["fee_class"]
 
     def state(self) -> str:
-        """Return the stored class and billing email as one string, by which an outdated page is detected."""
-        # The email may be empty, and the hidden field would strip a leading space.
-        return f"{self.billing.fee_class_id}:{self.billing.email}"
+        return state_of_fields({"email": self.billing.email, "fee_class": self.billing.fee_class_id})
 
     def preview(self) -> Preview:
         sentence = _(

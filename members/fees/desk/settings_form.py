@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from decimal import Decimal
-from hashlib import sha256
 from typing import Any
 
 from django import forms
@@ -11,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from stdnum import iban
 
-from cluster_portal.base.forms.editing import OptimisticLockForm
+from cluster_portal.base.forms.editing import OptimisticLockForm, copy_data_with_value, state_of_fields
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import ZERO, AmountField, euros
 from cluster_portal.base.text.cleaning import clean_line
@@ -97,7 +96,7 @@ class FeeSettingsForm(OptimisticLockForm):
         """Load the stored settings and classes, and add blank rows for further classes."""
         self.stored = FeeSettings.current()
         self.classes = list(FeeClass.objects.all())
-        super().__init__(data, initial=self._initial_settings(), state=self._stored_fingerprint())
+        super().__init__(data, initial=self._initial_settings(), state=self._stored_state())
         shown = [{"pk": fee_class.pk, **_field_values(fee_class, CLASS_FIELDS)} for fee_class in self.classes]
         shown += [{}] * (CLASSES_MAX - len(shown))
         self.rows = [FeeClassRow(data, initial=values, prefix=f"class-{index}") for index, values in enumerate(shown)]
@@ -109,8 +108,27 @@ class FeeSettingsForm(OptimisticLockForm):
         written = {"iban": self.stored.iban_in_groups, "entry_fee": self.stored.entry_fee or None}
         return _field_values(self.stored, SETTINGS_FIELDS) | written
 
-    def _stored_fingerprint(self) -> str:
-        return sha256(repr(self._stored_values()).encode()).hexdigest()
+    def _stored_state(self) -> str:
+        values, _classes = self._stored_values()
+        for fee_class in self.classes:
+            values |= {f"{fee_class.pk}-{name}": getattr(fee_class, name) for name in CLASS_FIELDS}
+        return state_of_fields(values)
+
+    def refresh_untouched_fields(self) -> None:
+        """Refresh the classes too: one that somebody has removed is emptied, and a new one gets a spare row."""
+        if self.stored is None:
+            return
+        super().refresh_untouched_fields()
+        unshown = {fee_class.pk: fee_class for fee_class in self.classes}
+        for row in self.rows:
+            row.is_valid()  # This fills `cleaned_data`, which blank rows still lack.
+            pk = row.cleaned_data.get("pk", 0)
+            fee_class = unshown.pop(pk, None)
+            for name, sent in row.cleaned_data.items():
+                if self.is_as_shown(f"{pk}-{name}", sent):
+                    row.data = copy_data_with_value(row.data, row.add_prefix(name), getattr(fee_class, name, None))
+        for row, fee_class in zip(self.spare_class_rows, unshown.values(), strict=False):
+            row.data = {row.add_prefix(name): getattr(fee_class, name) for name in ("pk", *CLASS_FIELDS)}
 
     def _stored_values(self) -> tuple[dict[str, object], list[dict[str, object]]]:
         """Return the values of the stored settings, and those of each class."""
@@ -205,7 +223,7 @@ class FeeSettingsForm(OptimisticLockForm):
         ]
         return _(
             "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
-            " below; save again to replace it."
+            " below. Saving again replaces only the fields that you changed."
         ) % {"who": _("somebody else"), "what": "; ".join(saved)}
 
     def save(self) -> None:

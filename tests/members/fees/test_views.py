@@ -151,6 +151,17 @@ def test_the_desk_sets_both_and_overwrites_nobodys_change_unseen(client, coordin
     assert "books@" not in repr(list(BillingEvent.objects.values()))
 
 
+def test_saving_a_class_again_keeps_the_billing_email_that_the_member_has_just_entered(client, coordinator, member):
+    fees.fee_settings()
+    school = FeeClass.objects.create(name_lt="Mokykla", amount=0)
+    client.force_login(coordinator)
+    url = reverse("admin:fees-billing", args=[member.pk])
+    data = {**filled_in(client.get(url), "seen"), "fee_class": school.pk}
+    Billing.objects.create(member=member, email="own@example.org")
+    client.post(url, filled_in(client.post(url, data), "seen"))
+    assert list(Billing.objects.values_list("email", "fee_class")) == [("own@example.org", school.pk)]
+
+
 @pytest.mark.parametrize("step", ["remind", "notices"])
 def test_the_desk_adds_a_first_billing_email_and_returns_to_the_step_that_lacked_it(client, coordinator, member, step):
     fees.fee_settings()

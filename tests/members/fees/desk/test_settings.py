@@ -121,6 +121,20 @@ def test_what_a_colleague_has_saved_meanwhile_is_shown_before_it_is_replaced(des
     assert FeeClass.objects.get().amount == 700
 
 
+def test_saving_again_writes_only_what_was_changed(desk):
+    small, medium, large, _schools = by_size()
+    typed = filled_in(desk.get(URL), "seen") | {"days_to_pay": "20", "class-0-name_lt": "Smulkūs"}
+    FeeSettings.objects.update(iban="LT601010012345678901", entry_fee=0)
+    FeeClass.objects.filter(pk__in=[small.pk, medium.pk]).update(amount=350)
+    large.delete()
+    FeeClass.objects.create(name_lt="Milžinai", amount=2000, from_employees=250)
+
+    refused = desk.post(URL, typed)
+    assert desk.post(URL, filled_in(refused, "seen")).status_code == 302
+    assert FeeSettings.objects.values_list("iban", "entry_fee", "days_to_pay").get() == ("LT601010012345678901", 0, 20)
+    assert stored() == [(350, "Smulkūs", 1), (350, "Vidutiniai", 10), (2000, "Milžinai", 250), (0, "Mokyklos", None)]
+
+
 def test_fees_are_switched_off_only_while_none_has_been_charged(desk):
     off = reverse("admin:fees-off")
     fees.fee_settings()
