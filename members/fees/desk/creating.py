@@ -57,13 +57,14 @@ class CreateYearlyFees(YearStep):
         return proposal.fee_class is None or proposal.member.pk in self.special_amounts
 
     def _choices(self, proposal: SuggestedFee) -> list[tuple[str, str]]:
+        """Return the choices with their amounts first, because a phone cuts a long one short."""
         choices = [("", _("Decide later"))]
         if proposal.member.pk in self.special_amounts:
             amount = euros(self.special_amounts[proposal.member.pk])
-            choices.append((AS_LAST_YEAR, _("As last year – %(amount)s") % {"amount": amount}))
+            choices.append((AS_LAST_YEAR, _("%(amount)s – as last year") % {"amount": amount}))
         for key, one in self.classes.items():
             if proposal.fee_class in (None, one.fee_class):
-                choices.append((key, f"{one} – {euros(proposal.amount_in(one.fee_class))}"))
+                choices.append((key, f"{euros(proposal.amount_in(one.fee_class))} – {one}"))
         return choices
 
     @cached_property
