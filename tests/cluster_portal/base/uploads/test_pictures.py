@@ -238,6 +238,7 @@ DRAWN_WRONGLY = {
     "an animation": drawing("", '<circle r="5" opacity="0"><set attributeName="opacity" to="1"/></circle>'),
     "HTML": drawing("", '<foreignObject><div xmlns="http://www.w3.org/1999/xhtml"/></foreignObject>'),
     "a drawing within": drawing("", '<image href="data:image/svg+xml,%3Csvg/%3E"/>'),
+    "a picture of an invented type": drawing("", '<image href="data:img/png;base64,AAAA"/>'),
     "an inherited turn": drawing('fill="url(#b)"', RED_GRADIENT.format('gradientTransform="rotate(90)"')),
 }
 
