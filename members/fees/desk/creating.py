@@ -1,7 +1,6 @@
 """The steps that create fees: a whole year's from the proposals, or a single one by hand."""
 
 from decimal import Decimal
-from hashlib import sha256
 from typing import Any
 
 from django import forms
@@ -13,6 +12,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.forms.editing import state_of_fields
 from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
@@ -36,7 +36,7 @@ class CreateYearlyFees(YearStep):
     title = gettext_lazy("Calculate the fees")
     button = gettext_lazy("Save the fees")
     stale = gettext_lazy(
-        "The members without a fee or the classes have changed, so nothing was saved. Check it and save again."
+        "The members without a fee or their amounts have changed, so nothing was saved. Check them and save again."
     )
     template = "admin/members/fee/propose.html"
 
@@ -48,10 +48,12 @@ class CreateYearlyFees(YearStep):
             amount = self.fields[f"amount_{pk}"] = AmountField(label=str(proposal.member), required=False)
             # A screen reader then reads the reasons for the amount, and its error if it has one.
             amount.widget.attrs["aria-describedby"] = f"why-{pk} id_amount_{pk}_error"
+            amount.initial = self._proposed_amount(proposal)
             if self._is_undecided(proposal):
                 self.fields[f"choice_{pk}"] = forms.ChoiceField(choices=self._choices(proposal), required=False)
-            else:
-                amount.initial = proposal.amount
+
+    def _proposed_amount(self, proposal: SuggestedFee) -> Decimal | None:
+        return None if self._is_undecided(proposal) else proposal.amount
 
     def _is_undecided(self, proposal: SuggestedFee) -> bool:
         return proposal.fee_class is None or proposal.member.pk in self.special_amounts
@@ -88,10 +90,11 @@ class CreateYearlyFees(YearStep):
         return sorted(rows, key=lambda row: (row[2] is None, row[0].last_year in (None, row[0].amount)))
 
     def state(self) -> str:
-        """Return a checksum of the members and their choices, so that nothing typed is dropped or changes its price."""
-        listed = sorted((one.member.pk, one.months_charged, self._is_undecided(one)) for one in self.suggested_fees)
+        """Return the proposed amounts, and all from which the amounts of the choices follow."""
+        amounts = {f"amount_{one.member.pk}": self._proposed_amount(one) for one in self.suggested_fees}
+        months = [one.months_charged for one in self.suggested_fees]
         prices = list(FeeClass.objects.values_list("pk", "amount"))
-        return sha256(str([listed, prices]).encode()).hexdigest()
+        return state_of_fields({**amounts, "choices": [months, prices]})
 
     def obstacles(self) -> list[str]:
         if self.suggested_fees:

@@ -180,6 +180,18 @@ def test_a_chosen_class_is_not_charged_at_a_price_that_the_page_did_not_show(des
     assert saved() == {"Firm": 1500}
 
 
+def test_saving_again_charges_no_proposed_amount_that_has_become_outdated(desk):
+    large = add_classes_by_size()
+    old_member("Dearer", 60)
+    grown, unknown, typed = old_member("Grown", 5), old_member("Unknown", 5), old_member("Typed", 60)
+    data = {**filled_in(desk.get(URL), "seen"), f"amount_{typed.pk}": "450"}
+    FeeClass.objects.filter(pk=large.pk).update(amount=1500)
+    Member.objects.filter(pk=grown.pk).update(employees=20)
+    Member.objects.filter(pk=unknown.pk).update(employees=None)
+    desk.post(URL, filled_in(desk.post(URL, data), "seen"))
+    assert saved() == {"Dearer": 1500, "Grown": 600, "Typed": 450}
+
+
 def test_a_wrong_amount_saves_nothing_and_keeps_what_was_typed(desk):
     right, wrong = factories.member(), factories.member()
     typed = {f"amount_{right.pk}": "450", f"amount_{wrong.pk}": "-5"}
