@@ -58,11 +58,6 @@ class SendTerms(ApplicationStep, PapersForm):
         if progress.was_told:
             self.initial["words"] = application.terms_words
             self.initial["asks_fee"] = progress.awaits_fee
-            if applications_told_old_account().contains(application):
-                with translation.override(application.applicant.language):
-                    self.initial["reason"] = gettext(
-                        "Our bank details have changed. If you have paid already, do not pay again."
-                    )
             # Where no fee was asked for, only the papers can be the reason.
             self.initial["asks_papers"] = progress.awaits_papers or not (progress.awaits_fee or progress.says_paid)
         else:
@@ -86,6 +81,16 @@ class SendTerms(ApplicationStep, PapersForm):
         else:
             del self.fields["asks_papers"]
             del self.fields["new_papers"]
+        if applications_told_old_account().contains(application):
+            self._announce_new_account()
+
+    def _announce_new_account(self) -> None:
+        """Fill in the reason, and keep the last day unless it has come."""
+        reason = _("Our bank details have changed. If you have paid already, do not pay again.")
+        with translation.override(self.record.applicant.language):
+            self.initial["reason"] = str(reason)
+        if self.record.answer_by and self.record.answer_by > timezone.localdate():
+            self.initial["answer_by"] = self.record.answer_by
 
     def adapt_to(self, user: Account) -> None:
         asked = Progress(self.record).asked_amount

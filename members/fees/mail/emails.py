@@ -13,7 +13,14 @@ from cluster_portal.base.money import euros
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from members.fees.mail.facts import facts_of_email
-from members.fees.mail.lookups import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_topic, notice_known_to_member
+from members.fees.mail.lookups import (
+    NOTHING_LEFT,
+    NOTICE,
+    REMAINING_DEBT,
+    fee_topic,
+    last_emailed_notice,
+    notice_known_to_member,
+)
 from members.fees.mail.recipients import Payer
 from members.fees.notice_pdf import render_notices_pdf, replacement_note
 from members.models import Fee, FeeSettings, PaymentNotice
@@ -96,9 +103,14 @@ def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> lis
 
 
 def _describe_new_account(notices: Sequence[PaymentNotice]) -> list[str]:
-    """Return paragraphs on how the bank details differ from those of the fees' earlier notices, if they do."""
+    """Return paragraphs on how the bank details differ from those that the member has, if they do."""
     new = notices[0]
-    earlier = [other for notice in notices for other in notice.fee.notices.all()]
+    earlier = []
+    for notice in notices:
+        others = [other for other in notice.fee.notices.all() if (other.payee, other.iban) != (new.payee, new.iban)]
+        if others:
+            # A notice that no email has brought may have gone on paper.
+            earlier.append(last_emailed_notice(notice.fee) or others[-1])
     changes = []
     if payees := [other.payee for other in earlier if other.payee != new.payee]:
         message = _("The payee has changed: it is now %(new)s instead of %(old)s.")

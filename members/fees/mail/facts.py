@@ -9,7 +9,7 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import load_member_account
-from members.fees.collectable import fees_on_hold
+from members.fees.collectable import fees_on_hold, fees_with_old_account
 from members.fees.mail.lookups import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_emails_of_members
 from members.fees.mail.recipients import payers_by_member
 from members.models import Fee, FeeSettings, Member, PaymentNotice
@@ -85,7 +85,8 @@ def return_fees_to_desk(mail: OutgoingMail) -> None:
             if not with_same_terms.exists():
                 add_task(fee.member, TELL_BALANCE, {"member": fee.member}, DeskArea.FEES, DeskArea.MEMBERS)
         elif mail.kind == NOTICE and _is_new_account_untold(fee, others):
-            Fee.objects.filter(pk=fee.pk).update(is_notice_cancelled=True)
+            # If the account has changed again, the step for that sends the next notice, and keeps the last day.
+            Fee.objects.filter(pk=fee.pk).exclude(pk__in=fees_with_old_account()).update(is_notice_cancelled=True)
         elif mail.kind != REMAINING_DEBT and not with_same_terms.filter(kind=NOTICE).exists():
             # If the fee was overdue already, this was only a copy, and the first notice may have gone on paper.
             not_overdue_then = Fee.objects.filter(pk=fee.pk, due_on__gte=timezone.localdate(mail.created_at))

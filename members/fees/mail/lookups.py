@@ -41,10 +41,13 @@ def last_emailed_at_annotation() -> Subquery:
 
 
 def notice_known_to_member(fee: Fee) -> PaymentNotice:
-    """Return the latest of a sent fee's notices that has left the outbox, or its latest one if none has."""
+    return last_emailed_notice(fee) or fee.notices.latest("pk")
+
+
+def last_emailed_notice(fee: Fee) -> PaymentNotice | None:
+    """Return the latest of a fee's notices that has left the outbox, if one has."""
     gone = fee_emails_of_members([fee.member_id]).filter(kind=NOTICE, status__in=GONE)
-    newest_first = list(fee.notices.order_by("-pk"))
-    for notice in newest_first:
+    for notice in fee.notices.order_by("-pk"):
         if gone.filter(facts__contains={"fees": [{"notice": notice.pk}]}).exists():
             return notice
-    return newest_first[0]
+    return None

@@ -152,7 +152,7 @@ def test_the_review_of_a_statement_names_the_applicant_until_it_is_admitted(appl
     assert listed(desk) == []
 
 
-def test_an_applicant_that_was_told_an_old_account_is_listed_and_waits_until_it_is_told_again(application, desk, clock):
+def test_an_applicant_that_was_told_an_old_account_waits_until_it_is_told_again(application, desk, coordinator, clock):
     def record_settings():
         """Add a row to the history at the test's time, because the database's own clock cannot be moved."""
         account = FeeSettings.objects.values("id", "payee", "iban").get()
@@ -165,9 +165,12 @@ def test_an_applicant_that_was_told_an_old_account_is_listed_and_waits_until_it_
     page = desk.post(settings, {**filled_in(desk.get(settings), "iban"), "iban": "LT601010012345678901"}, follow=True)
     assert url(application) in page.text
     assert waits(desk)["applications-told-old-account"] == ["Alfa"]
-    clock.move(minutes=1)
+    last_day = application.answer_by
+    clock.move(days=2)
     record_settings()
+    desk.force_login(coordinator)
     take(desk, application, "send_terms")
+    assert application.answer_by == last_day
     assert "applications-told-old-account" not in waits(desk)
     text = OutgoingMail.objects.latest("pk").text
     assert "LT60 1010 0123 4567 8901" in text

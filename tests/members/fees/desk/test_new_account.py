@@ -6,6 +6,7 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
+from members.fees.notices import resend_notice
 from members.fees.reminders import send_reminders
 from members.models import Fee, FeeSettings
 from tests.support import factories
@@ -75,6 +76,15 @@ def test_the_email_and_its_preview_say_what_has_changed(desk, change, said, unsa
     assert unsaid not in text
     assert "do not pay again" in text
     assert "check the details in the portal" in text
+
+
+def test_a_change_is_announced_only_once(desk):
+    fee = sent_fee("due")
+    confirm(desk, save_settings(desk, iban=NEW_IBAN))
+    OutgoingMail.objects.update(status=OutgoingMail.Status.SENT, sent_at=timezone.now())
+    fees.payment(fee, "100")
+    resend_notice(fee, fees.staff_member())
+    assert "has changed" not in emails()["due"]
 
 
 def test_other_settings_replace_no_notice(desk):

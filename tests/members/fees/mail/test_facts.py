@@ -101,6 +101,7 @@ STEPS = {
     "lowered to the paid": lambda: change_amount(200),
     "waived": lambda: change_amount(0),
     "new account": lambda: FeeSettings.objects.update(iban="LT601010012345678901"),
+    "new payee": lambda: FeeSettings.objects.update(payee="VšĮ Nauja"),
     "replaced": lambda: notices.replace_notices_with_old_account(fees.staff_member()),
     "renamed": lambda: Member.objects.update(legal_name="UAB Kita"),
     "merged": lambda: merge_members(factories.member("Kita"), fee().member, {}, fees.staff_member()),
@@ -166,6 +167,7 @@ def play(story):
         ("overdue, reminder, part paid", "", 0, 400),
         ("overdue, reminder, new account", "", 0, 0),
         ("overdue, reminder, new account, replaced", "notice", 0, 600),
+        ("overdue, new account, replaced, new payee, checked, replaced", "notice", 0, 600),
         ("notice, new account, replaced", "notice", 0, 0),
         ("notice, delivered, new account, replaced, delivered, again, part paid", "", 0, 0),
         # It has only a notice with the old account.
