@@ -254,6 +254,9 @@ class Readmission(ChargesReadmissionFees, StatusStep):
                 " that, %(day)s: then its day of joining stays as it was."
             )
             self["day"].help_text = message % {"day": short_date(ending.day)}
+            # Today's date would turn the undoing of a mistake into a new membership, with new fees.
+            self.initial["day"] = None
+            self.fields["day"].required = True
 
     def obstacles(self) -> list[str]:
         reasons = super().obstacles()

@@ -11,6 +11,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import StepRefused, apply_step_by_kind
 from members.models import Member, MembershipStep, Representative
 from tests.support import factories
+from tests.support.forms import filled_in
 
 pytestmark = pytest.mark.django_db
 
@@ -130,6 +131,7 @@ def test_who_takes_a_member_back_reads_how_to_keep_its_day_of_joining(desk, alfa
     shown = desk.get(page).content.decode()
     assert "per klaidą" in shown
     assert ended.isoformat() in shown
+    assert "day" in desk.post(page, filled_in(desk.get(page), "day") | {"reason": "Klaida."}).context["step"].errors
     desk.post(page, {"day": ended})
     alfa.refresh_from_db()
     assert (alfa.status, alfa.joined_on) == ("active", joined)
