@@ -11,6 +11,7 @@ from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.admin import submitted_data
 from members.fees.account import load_member_account
 from members.fees.billing import BillingEmailForm, billing_details_of
+from members.fees.collectable import notices_with_old_account
 from members.fees.notice_pdf import pdf_response
 from members.models import FeeSettings, Member, PaymentNotice
 from members.organisation.views import member_editor_required
@@ -34,7 +35,13 @@ def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
         else:
             messages.success(request, _("Payment notices will go to the main representatives."))
         return redirect("organisation-fees", member.slug)
-    context = {"member": member, "account": load_member_account(member), "fee_settings": fee_settings, "form": form}
+    context = {
+        "member": member,
+        "account": load_member_account(member),
+        "fee_settings": fee_settings,
+        "form": form,
+        "withheld_notices": notices_with_old_account().filter(fee__member=member),
+    }
     return render(request, "members/fees/own.html", context)
 
 

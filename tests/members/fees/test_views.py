@@ -11,7 +11,7 @@ from django.utils import timezone
 from members.fees import ledger
 from members.fees.account import load_member_account
 from members.fees.classes import PublicFees
-from members.models import Billing, BillingEvent, Fee, FeeClass, Member, Payment, Representative
+from members.models import Billing, BillingEvent, Fee, FeeClass, FeeSettings, Member, Payment, Representative
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.moving import move_data_to_new_address
 from tests.support import factories
@@ -57,6 +57,17 @@ def test_a_suspended_members_main_representative_sees_the_balance_without_propos
     assert client.get(pdf_url).content.startswith(b"%PDF")
     foreign = fees.notice(fees.fee())
     assert client.get(reverse("organisation-notice", args=[member.slug, foreign.pk])).status_code == 404
+
+
+def test_an_unpaid_notice_with_an_old_account_is_not_offered(client, member):
+    fees.fee_settings()
+    paid, unpaid = fees.notice(fees.fee(member, year=2030)), fees.notice(fees.fee(member, year=2031))
+    fees.payment(paid.fee)
+    FeeSettings.objects.update(iban="LT601010012345678901")
+    log_in(client, member)
+    page = client.get(page_of(member)).text
+    assert reverse("organisation-notice", args=[member.slug, paid.pk]) in page
+    assert reverse("organisation-notice", args=[member.slug, unpaid.pk]) not in page
 
 
 def test_the_payment_card_names_the_earliest_last_day(client, member):
