@@ -255,7 +255,7 @@ class Readmission(ChargesReadmissionFees, StatusStep):
             )
             self["day"].help_text = message % {"day": short_date(ending.day)}
             # Today's date would turn the undoing of a mistake into a new membership, with new fees.
-            self.initial["day"] = None
+            self["day"].initial = None
             self.fields["day"].required = True
 
     def obstacles(self) -> list[str]:

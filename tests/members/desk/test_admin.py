@@ -210,7 +210,7 @@ def test_a_change_of_status_says_what_it_does_and_does_it(desk, founders):
     assert "aktyvus → buvęs" in history
     assert "coordinator@example.org" in history
     assert "Nieko nepakeista" in desk.post(address, follow=True).content.decode()
-    desk.post(page("member_step", member.pk, "readmit"))
+    desk.post(page("member_step", member.pk, "readmit"), {"day": timezone.localdate()})
     assert founder_user_votes_for(member.voter) == member
 
 

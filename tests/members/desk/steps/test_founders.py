@@ -7,7 +7,7 @@ import pytest
 from django.db import connection
 from django.test import Client
 from django.urls import reverse
-from django.utils import translation
+from django.utils import timezone, translation
 
 from applications.exceptions import NotEntitled
 from applications.models import Status
@@ -260,7 +260,7 @@ def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founder
     OutgoingMail.objects.all().delete()
 
     preview = desk.get(step(member, "readmit")).context["step"].preview()
-    desk.post(step(member, "readmit"), {"tells": "on"})
+    desk.post(step(member, "readmit"), {"tells": "on", "day": timezone.localdate()})
     tell_of_voters()
 
     member.refresh_from_db()
@@ -280,7 +280,7 @@ def test_a_readmission_tells_the_voters_of_the_lost_seat_as_its_preview_says(des
     apply_step_by_kind(founders[1], "end", reason="Išstojo")
     OutgoingMail.objects.all().delete()
     assert str(NO_ADDRESS) not in desk.get(step(founders[1], "readmit")).text
-    desk.post(step(founders[1], "readmit"))
+    desk.post(step(founders[1], "readmit"), {"day": timezone.localdate()})
     tell_of_voters()
     told = OutgoingMail.objects.filter(kind="voters_changed").values_list("to", flat=True)
     assert sorted(told) == sorted(founder.voter.email for founder in founders)
