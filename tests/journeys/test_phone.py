@@ -305,7 +305,7 @@ def test_a_message_and_ones_own_account(visitor):
     way.press("Prašyti koordinatoriaus ištrinti mano duomenis")
     way.press("Atšaukti prašymą")
     way.follow("Pranešimai")
-    way.choose("Klasterio naujienos")
+    way.choose("Klasterio naujienos, įskaitant kvietimus į renginius ir partnerių paieškas")
     way.press("Išsaugoti")
     way.follow("El. paštas")
     way.fill("El. paštas", "kita@example.org")

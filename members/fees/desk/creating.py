@@ -90,7 +90,7 @@ class CreateYearlyFees(YearStep):
         return sorted(rows, key=lambda row: (row[2] is None, row[0].last_year in (None, row[0].amount)))
 
     def state(self) -> str:
-        """Return the proposed amounts, and all from which the amounts of the choices follow."""
+        """Return a fingerprint of each proposed amount, and of the prices and months behind the choices."""
         amounts = {f"amount_{one.member.pk}": self._proposed_amount(one) for one in self.suggested_fees}
         months = [one.months_charged for one in self.suggested_fees]
         prices = list(FeeClass.objects.values_list("pk", "amount"))
@@ -131,7 +131,7 @@ class CreateYearlyFees(YearStep):
 
     def preview(self) -> Preview:
         sentences = [
-            _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
+            _("You can change any amount. Enter 0 to waive a fee. A member without an amount is left for later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
         ]
         if undecided := sum(map(self._is_undecided, self.suggested_fees)):

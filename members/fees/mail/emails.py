@@ -103,7 +103,7 @@ def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> lis
 
 
 def _describe_new_account(notices: Sequence[PaymentNotice]) -> list[str]:
-    """Return paragraphs on how the bank details differ from those that the member has, if they do."""
+    """Return paragraphs on how the bank details differ from those in the member's previous notices."""
     new = notices[0]
     earlier = []
     for notice in notices:

@@ -26,6 +26,7 @@ def figures(year: int) -> list[tuple[Decimal, ...]]:
 
 
 def test_the_closing_balance_includes_earlier_debts_as_the_reminder_does():
+    fees.fee_settings()
     yearly = fees.fee(year=2024)
     fees.notice(yearly, due_in=-1)
     fees.fee(yearly.member, "250", kind="debt", year=2023)

@@ -134,7 +134,7 @@ def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_onc
         assert markup(shown).count("reikšmės: Įmonė; Garbės.") == 1
     assert list(Billing.objects.values_list("member__name", "fee_class")) == [("Alfa", exempt.pk)]
     fees = suggest_yearly_fees(list(Member.objects.order_by("name")), timezone.localdate().year)
-    assert [fee.amount for fee in fees] == [0, 300, 300, 300]
+    assert [fee.amount for fee in fees] == [0, None, None, None]
     for content in (CLASSES, "name;Mokesčio grupė\nUAB Alfa;\n"):
         assert preview(desk, content).context["upload"].outcome["changes"] == []
 
