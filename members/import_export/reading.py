@@ -11,11 +11,11 @@ import io
 import json
 import re
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import chain, count, pairwise, zip_longest
 
+import charset_normalizer
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -33,8 +33,6 @@ COLUMNS_MAX = 100
 HEADER_SEARCH_ROWS = 20
 # The most characters in a workbook. The upload limit is not enough, because workbooks are compressed.
 CHARACTERS_MAX = 20_000_000
-# Windows saves CSV files in this encoding by default in the Baltic countries.
-WINDOWS_ENCODING = "windows-1257"
 # A workbook is a ZIP file (XLSX, XLSB, ODS) or an OLE file (XLS, and XLSX with a password).
 WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
 # Excel's optional first line in a CSV file, which names the separator, as in "sep=;".
@@ -69,6 +67,10 @@ COLUMN_PATTERNS = {
 DATA_PATTERNS = [COLUMN_PATTERNS[name] for name in ("contact_email", "company_code", "contact_phone")]
 
 TOO_WIDE = gettext_lazy("The file has more than %(max)d columns.")
+UNREADABLE = gettext_lazy(
+    "This is neither a workbook nor a CSV file whose letters can be read. In Excel, save it as XLSX or as “CSV UTF-8”,"
+    " and choose it again."
+)
 NO_ROWS = gettext_lazy("The file has no rows below the titles of its columns.")
 
 Row = tuple[Line, list[str]]
@@ -456,44 +458,22 @@ def clean_cell(text: str) -> str:
     return text
 
 
-def likely_encodings(content: bytes) -> list[str]:
-    """Return the encodings to try for a CSV file, in order. Excel's "Unicode text" format is UTF-16."""
-    has_utf16_mark = content.startswith((b"\xff\xfe", b"\xfe\xff"))
-    # In UTF-16 without a byte order mark, every second byte of Latin text is zero.
-    sample = content[:400]
-    has_many_zeros = sample[1::2].count(0) > len(sample) // 4
-    if not has_utf16_mark and not has_many_zeros:
-        return ["utf-8-sig", WINDOWS_ENCODING]
-    if content.startswith((b"\xfe", b"\xff")):
-        return ["utf-16"]
-    return ["utf-16-le"]
-
-
 def decode_csv(content: bytes) -> tuple[str, str]:
     """Decode a CSV file, and return (text, guessed encoding). The encoding is "" for UTF-8 and UTF-16 files.
 
-    Raise ValidationError if the content cannot be decoded or is not CSV text.
+    Raise ValidationError if the content is not CSV text.
     """
-    text = None
-    for encoding in likely_encodings(content):
-        with suppress(UnicodeDecodeError):
-            text = content.decode(encoding)
-            break
-    if text is None and b"\0" not in content:
-        raise ValidationError(
-            _(
-                "The letters of the file cannot be read. In Excel, save it as XLSX or as “CSV UTF-8”, and choose it"
-                " again."
-            )
-        )
+    # Among all encodings, the library mostly picks a wrong one. Its usual threshold refuses lists with many symbols.
+    encodings = ["utf_8", "utf_16", "utf_16_le", "cp1257"]
+    match = charset_normalizer.from_bytes(content, cp_isolation=encodings, threshold=1).best()
+    text = str(match)
     # Some programs save HTML with the extension .xls. A text file may contain a few NUL characters, but not many.
-    if text is None or text.lstrip().startswith("<") or text.count("\0") > len(text) // 10:
-        raise ValidationError(
-            _("This is neither a workbook nor a CSV file. Open it in Excel, save it as XLSX, and choose it again.")
-        )
-    if encoding == WINDOWS_ENCODING:
-        return text, encoding
-    return text, ""
+    if match is None or text.lstrip().startswith("<") or text.count("\0") > len(text) // 10:
+        raise ValidationError(UNREADABLE)
+    # Almost any bytes make letters in UTF-16, but a real table also has a line break.
+    if match.encoding == "utf_16_le" and "\n" not in text:
+        raise ValidationError(UNREADABLE)
+    return text, "windows-1257" if match.encoding == "cp1257" else ""
 
 
 def guess_separator(text: str) -> str:

@@ -121,6 +121,11 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
     assert read_table("Pavadinimas\nŽąsis\n".encode(encoding)).rows == [(2, ["Žąsis"])]
 
 
+def test_a_list_with_many_symbols_is_text_too():
+    content = "Pavadinimas;Kodas\n" + "UAB „Žąsis“;–;+;600 €\n" * 30
+    assert read_table(content.encode("cp1257")).rows[0][1][0] == "UAB „Žąsis“"
+
+
 @pytest.mark.parametrize(
     ("column", "titles"),
     [
