@@ -49,7 +49,7 @@ DESCRIPTIONS = {"description_lt", "description_en"}
 SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
 # The released formats of spreadsheets and of the cluster's file have no place for these. Members enter them themselves.
-NOT_IN_FILES = {"certifications", "public_contact", "language", *NO_COLUMN}
+NOT_IN_FILES = {"public_contact", "language", *NO_COLUMN}
 # The desk has these elsewhere on a member's overview, or only in its form.
 NOT_IN_DETAILS = {"name", "kind", "vat_code", "municipality", "areas", "offers", "seeks", "founded", "employees"}
 NOT_IN_DETAILS |= {"joined_on", "certifications", *SUMMARIES, *DESCRIPTIONS, *NO_COLUMN, *CONTACT}

@@ -465,6 +465,7 @@ def test_what_is_downloaded_can_be_imported_again_and_changes_nothing(desk, word
             company_code=factories.company_code(number),
             offers=["a, b", "c|d", "=e"],
             seeks=["f"],
+            certifications=["ISO 9001", "CE"],
             municipality=Municipality.objects.all()[number],
             kind=["company", "institution", "other"][number % 3],
             phone="+370 343 12345 ext. 12",
@@ -482,7 +483,7 @@ def test_what_is_downloaded_can_be_imported_again_and_changes_nothing(desk, word
         sheet = load_workbook(io.BytesIO(content)).active
         assert {cell.value for cell in sheet["C" if words == "people" else "A"][1:]} == set(names)
         assert "f" not in {cell.data_type for row in sheet for cell in row}
-        assert words == "people" or [cell.value for cell in sheet[2][-3:]] == ["1999", "0", "2021-03-05"]
+        assert words == "people" or [cell.value for cell in sheet[2][-3:]] == ["0", "2021-03-05", "ISO 9001|CE"]
         assert min(column.width for column in sheet.column_dimensions.values()) > len("2021-03-05")
     else:
         assert "'+370" not in content.decode()

@@ -565,6 +565,7 @@ def test_what_is_exported_is_what_is_imported():
                 "founded",
                 "employees",
                 "joined_on",
+                "certifications",
             ]
         )
         == CSV_COLUMNS
@@ -578,3 +579,11 @@ def test_the_command_warns_of_a_replaced_contact_and_revokes_their_invitation(tm
         _out, err = load(tmp_path, "name,contact_email\nAlfa,jonas@example.org\n", dry_run=dry_run)
         assert "Alfa: the file changes the contact person" in err
         assert open_invitations().exists() == dry_run
+
+
+def test_certificates_are_names_and_no_answers(tmp_path, client):
+    cells = ["ISO 9001, ISO 14001", "Taip", "Ne", "Taip, CE", "Žada gauti " * 9]
+    load(tmp_path, "Pavadinimas;Sertifikatai\n" + "".join(f"UAB Nr{row};{cell}\n" for row, cell in enumerate(cells)))
+    assert [member.certifications for member in Member.objects.all()] == [["ISO 9001", "ISO 14001"], [], [], ["CE"], []]
+    assert client.get("/api/v1/members?q=14001").json()["count"] == 1
+    assert load(tmp_path, "name;Sertifikatai\nNr0;Taip\n")[0] == "0 added, 0 updated, 1 unchanged.\n"
