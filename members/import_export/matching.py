@@ -3,10 +3,12 @@
 from collections import defaultdict
 from collections.abc import Iterable
 
+from django.db.models.functions import Coalesce
+
 from cluster_portal.country.lt.names import split_legal_form, with_lithuanian_quotes
 from cluster_portal.country.lt.search import normalised_name_words
 from members.import_export.rows import Line
-from members.models import Member
+from members.models import Member, MemberEvent
 
 
 class MemberIndex:
@@ -66,6 +68,26 @@ class MemberIndex:
         return {pk for pk in codes if len(codes[pk] - {""}) > 1 or len(forms[pk] - {""}) > 1}
 
 
+class FormerNames:
+    """The names and codes that members have had, including mistyped ones and those of the records merged into them."""
+
+    def __init__(self, members: Iterable[Member]) -> None:
+        self.members = {member.pk: member for member in members}
+        history = MemberEvent.objects.annotate(owner=Coalesce("pgh_obj__merged_into", "pgh_obj"))
+        self.index = MemberIndex([])
+        for pk, name, legal_name, code in history.values_list("owner", "name", "legal_name", "company_code").distinct():
+            member = self.members.get(pk)
+            if member and (name != member.name or code not in ("", member.company_code)):
+                # What the portal has learnt since then still tells the member from a namesake.
+                known = {"legal_name": legal_name or member.legal_name, "company_code": code or member.company_code}
+                self.index.add(Member(pk=pk, name=name, **known))
+        # A code that had to be corrected may be another organisation's, so it never counts without the name.
+        self.index.by_code.clear()
+
+    def find(self, name: str, code: str) -> list[Member]:
+        return [self.members[pk] for pk in {former.pk for former in self.index.find(name, code)}]
+
+
 class Lookalikes:
     """The members and rows that a row could be confused with if its unreadable company code were left out."""
 
@@ -122,7 +144,7 @@ def _legal_form(name: str) -> str:
 
 def _may_be_same(namesake: Member, code: str, form: str) -> bool:
     """Return whether a row with this legal form, and with a code that no member has, may be about its namesake."""
-    if code and namesake.company_code:
+    if code and namesake.company_code not in ("", code):
         return False
     stored_form = _legal_form(namesake.name) or _legal_form(namesake.legal_name)
     return not form or not stored_form or form == stored_form

@@ -36,7 +36,7 @@ def has_personal_code(upload: Upload, index: int) -> bool:
 
 def is_kept_with_the_rest(upload: Upload, index: int) -> bool:
     """Return whether the one tick that keeps the left-out columns as notes applies to this column."""
-    is_row_number = normalise_title(upload.titles[index][:TEXT_LENGTH_MAX]) in ROW_NUMBER_TITLES
+    is_row_number = normalise_title(upload.titles[index]) in ROW_NUMBER_TITLES
     return not is_row_number and not is_sensitive_column(upload, index)
 
 
@@ -46,9 +46,10 @@ def read_note_lines(upload: Upload) -> dict[Line, list[str]]:
     for line, cells in upload.rows:
         for title, column, cell in zip(upload.titles, upload.columns, cells, strict=True):
             if column == PRIVATE_NOTE and cell:
+                value = clean_line("; ".join(lines(cell)))
+                text = f"{title.rstrip(': ')}: {value}" if title else value
                 # A note would show "[words](URL)" as a link.
-                value = clean_line("; ".join(lines(cell))).replace("](", "] (")
-                note_lines[line] += split_to_fit_notes(f"{title.rstrip(': ')}: {value}" if title else value)
+                note_lines[line] += split_to_fit_notes(text.replace("](", "] ("))
     return note_lines
 
 

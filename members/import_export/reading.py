@@ -10,7 +10,7 @@ import csv
 import io
 import json
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import chain, count, pairwise, zip_longest
@@ -24,8 +24,9 @@ from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.base.uploads.sandbox import run_in_sandbox
 from members.directory.export import unescape_formula
 from members.import_export import workbook_parser
-from members.import_export.column_titles import COLUMNS, column_for_title, normalise_title
+from members.import_export.column_titles import COLUMNS, OFFICER, UPPER_TITLE_MARK, column_for_title, normalise_title
 from members.import_export.rows import LEGAL_FORM, NON_MEMBERS, RUNNING_NUMBER, Line
+from members.import_export.two_people import NAME, is_unclear_who_is_who, topic_of
 
 ROWS_MAX = 10_000
 COLUMNS_MAX = 100
@@ -136,6 +137,10 @@ class SheetTable:
         """
         return {(name, number) for name, number in self.column_keys if name in COLUMNS}
 
+    @property
+    def person_keys(self) -> list[ColumnKey]:
+        return [key for key, title in zip(self.column_keys, self.titles, strict=True) if topic_of(title)]
+
     @cached_property
     def member_names(self) -> set[str]:
         """Return the case-folded values of the name column, or of the first column if there is no name column."""
@@ -150,6 +155,9 @@ class SheetTable:
         They are compatible if they are the same. Otherwise both tables need a name column, every column of this table
         needs a title, and one table must have all the member fields that the other has.
         """
+        # Among several people, only its place says whose a column is.
+        if any(is_unclear_who_is_who(table.titles) for table in (self, main)) and self.person_keys != main.person_keys:
+            return False
         if set(self.column_keys) == set(main.column_keys):
             return True
         known = self.known_column_keys
@@ -296,11 +304,11 @@ def split_at_next_header(rows: list[Row], titles: list[str], last_header_row: li
     for index, (line, cells) in enumerate(rows):
         named_columns = columns_named_by(cells)
         has_only_titles = None not in named_columns
-        if has_only_titles and named_columns == columns:
+        if cells == last_header_row or (has_only_titles and named_columns == columns):
             continue
         if has_only_titles and len(set(named_columns) - {""}) > 1:
             return data_rows, rows[index:]
-        if cells not in (last_header_row, column_numbers):
+        if cells != column_numbers:
             data_rows.append((line, cells))
     return data_rows, []
 
@@ -343,7 +351,7 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
             for index, header in candidates
             if index == found_index or (index == found_index - 1 and len(header) == 2)
         ]
-        start, header = max(overlapping, key=known_title_count)
+        start, header = max(overlapping, key=lambda one: (tells_people_apart(*one[1]), known_title_count(one)))
     elif heading_length := count_heading_rows(top_rows):
         start, header = candidates[heading_length]
     elif looks_like_data(top_rows[0]):
@@ -351,6 +359,15 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
     else:
         start, header = candidates[0]
     return join_header_rows(*header), header[-1], rows[start + len(header) :]
+
+
+def tells_people_apart(upper: list[str], lower: Sequence[str] = ()) -> bool:
+    """Return whether these are two rows of a header in which a title such as „Vadovas“ stands above a person's name."""
+    # A line such as „Tvirtinu: vadovė“ would reach over the organisation's name too.
+    return "name" in columns_named_by(join_header_rows(upper, lower)) and any(
+        OFFICER.search(normalise_title(above)) and column_for_title(below) == NAME and above != below
+        for above, below in zip(upper, lower, strict=False)
+    )
 
 
 def count_heading_rows(rows: list[list[str]]) -> int:
@@ -396,14 +413,22 @@ def guess_titles(rows: list[list[str]]) -> list[str]:
 
 
 def join_header_rows(upper: list[str], lower: Iterable[str] = ()) -> list[str]:
-    """Return the titles of a header of one or two rows. A cell of the lower row overrides the one above it.
+    """Return the titles of a header of one or two rows. An upper title reaches to the right until the next one.
 
     Return an empty list if the lower row has data below a known title, because it is then not part of the header.
     """
     pairs = list(zip_longest(upper, lower, fillvalue=""))
     if any(column_for_title(above) and below and not column_for_title(below) for above, below in pairs):
         return []
-    return [clean_line(below or above) for above, below in pairs]
+    titles = []
+    group = ""
+    for above, below in pairs:
+        if not below or above == below:
+            group = ""
+        elif above:
+            group = above
+        titles.append(clean_line(f"{group}{UPPER_TITLE_MARK}{below}" if group else below or above))
+    return titles
 
 
 def count_known_titles(cells: list[str]) -> int:

@@ -1,50 +1,96 @@
-"""Lists that name two people in a row, such as a director and a contact person. Only one is invited, and votes."""
+"""Telling the contact person's columns from those of other people. Only the contact person is invited, and votes."""
 
 import re
 
-from members.import_export.column_titles import column_for_title, normalise_title
-from members.import_export.rows import TEXT_LENGTH_MAX
-from members.models import Upload
-
-# The title of a person's email or phone has a genitive in Lithuanian, and a further word in English.
-PERSON = re.compile(
-    r"\b((vadov|pirminink|savinink|prezident|atstov)(as|e)|direktor(ius|e)|asmuo|vardas)\b"
-    r"|\b(director|ceo|manager|head|owner|person|representative)( name)?$"
+from members.directory.export import PRIVATE_COLUMNS
+from members.import_export.billing_columns import BILLING_EMAIL
+from members.import_export.column_titles import (
+    OFFICER,
+    UPPER_TITLE_MARK,
+    column_for_title,
+    match_titles_to_fields,
+    normalise_title,
 )
 
+# These are the topics of columns: a person's name, email or phone, and what else may stand among them.
+NAME, EMAIL, PHONE = PRIVATE_COLUMNS
+BETWEEN = "between"
+TOPICS = {
+    EMAIL: re.compile(r"\b(el pastas|mail)\b"),
+    PHONE: re.compile(r"\b(telefon|mobilusis|mobile|(tele)?phone)"),
+    BETWEEN: re.compile(r"^(((kontaktinio asmens|\w+o) )?pareig\w+|position|(job )?title|role)$"),
+    NAME: re.compile(
+        r"\b((vadov|pirminink|savinink|prezident|atstov|vadybinink|pavaduotoj)(as|e|a)|(direktor|administrator)(ius|e)"
+        r"|buhalter(is|e)|asmuo|vardas)\b|^((first|full) )?name$"
+        r"|\b(director|ceo|manager|head|owner|accountant|person|representative)( name)?$"
+    ),
+}
+SAYS_CONTACT = re.compile(r"\b(kontaktini|atstovo\b|contact\b(?! (details|info)))")
+SAYS_FIRM = re.compile(r"\b(imon|organizacij|bendrov|company|organisation|office)")
 
-def find_person_columns(titles: list[str]) -> list[int]:
-    """Return the indexes of the columns that have people's names."""
-    indexes = []
-    for index, title in enumerate(titles):
-        column = column_for_title(title)
-        if column == "contact_name" or (column is None and PERSON.search(normalise_title(title[:TEXT_LENGTH_MAX]))):
-            indexes.append(index)
-    return indexes
+
+def topic_of(title: str) -> str:
+    """Return the key in `TOPICS` of what the column holds, or "" if it has nothing to do with people."""
+    column = column_for_title(title)
+    if column in ("email", "phone", BILLING_EMAIL):
+        return BETWEEN
+    if column is not None:
+        return column if column in PRIVATE_COLUMNS else ""
+    words = normalise_title(title.rpartition(UPPER_TITLE_MARK)[2])
+    return next((topic for topic, pattern in TOPICS.items() if pattern.search(words)), "")
 
 
-def propose_contact_details(titles: list[str], columns: list[str | None]) -> list[str | None]:
-    """Return the columns, changed so that of several emails or phones the contact person gets their own.
+def is_about_officer(title: str) -> bool:
+    """Return whether the column has a detail of somebody such as the director."""
+    return bool(topic_of(title) and column_for_title(title) != BILLING_EMAIL and OFFICER.search(normalise_title(title)))
 
-    That is one whose title says so, or which stands between their name and the next person's.
-    """
-    if "contact_name" not in columns:
+
+def is_unclear_who_is_who(titles: list[str]) -> bool:
+    """Return whether a row has several people, emails or phones. Public and billing ones say whose they are."""
+    topics = [topic_of(title) for title in _with_private_details(titles)]
+    has_officers_detail = any(is_about_officer(title) and topic_of(title) in (EMAIL, PHONE) for title in titles)
+    return has_officers_detail or any(topics.count(topic) > 1 for topic in PRIVATE_COLUMNS)
+
+
+def match_titles_and_people(titles: list[str]) -> list[str | None]:
+    """Return what `match_titles_to_fields` does, but None for each detail that may be another person's."""
+    titles = _with_private_details(titles)
+    columns = match_titles_to_fields(titles)
+    if not is_unclear_who_is_who(titles):
         return columns
-    start = columns.index("contact_name")
-    end = min((index for index in find_person_columns(titles) if index > start), default=len(titles))
-    proposed = list(columns)
-    for field in ("contact_email", "contact_phone"):
-        candidates = [index for index, title in enumerate(titles) if column_for_title(title) == field]
-        if own := [index for index in candidates if start < index < end or re.search("(?i)[kc]ont", titles[index])]:
-            proposed[candidates[0]] = None
-            proposed[own[0]] = field
-    return proposed
+    columns = [None if column in PRIVATE_COLUMNS else column for column in columns]
+    topics = [topic_of(title) for title in titles]
+    words = [normalise_title(title) for title in titles]
+    said = {index for index, text in enumerate(words) if SAYS_CONTACT.search(text)}
+
+    following = []
+    if names := [index for index, title in enumerate(titles) if column_for_title(title) == NAME]:
+        start = max(names, key=lambda index: index in said)
+        columns[start] = NAME
+        for index in range(start + 1, len(titles)):
+            if topics[index] not in (EMAIL, PHONE, BETWEEN):
+                break
+            if column_for_title(titles[index]):
+                following.append(index)
+
+    for field in (EMAIL, PHONE):
+        own = [
+            index
+            for index in sorted({*following, *said})
+            if topics[index] == field and not (OFFICER.search(words[index]) or SAYS_FIRM.search(words[index]))
+        ]
+        if not own:
+            continue
+        best = max(own, key=lambda index: (titles[index] == field, index in following, index in said))
+        # In „Vadovas;Atstovas;El. paštas;El. paštas“, the first address is probably the director's.
+        twins = [index for index in own if words[index] == words[best] and (index in following) == (best in following)]
+        if len(twins) == 1 or topics.count(NAME) < 2:
+            columns[best] = field
+    return columns
 
 
-def describe_first_contact(upload: Upload) -> str:
-    """Return "name (email)" of the first contact person, so that the preview reveals columns of two people."""
-    for _line, row in upload.rows:
-        cells = dict(zip(upload.columns, row, strict=True))
-        if cells.get("contact_name") and cells.get("contact_email"):
-            return f"{cells['contact_name']} ({cells['contact_email']})"
-    return ""
+def _with_private_details(titles: list[str]) -> list[str]:
+    """Respell "email" and "phone", which name the public fields, if they may well be a person's."""
+    if NAME in map(topic_of, titles) and EMAIL not in map(column_for_title, titles):
+        return [title.capitalize() if title in ("email", "phone") else title for title in titles]
+    return titles

@@ -14,7 +14,7 @@ from members.models import Member, Upload, User
 from members.people.email_addresses import current_and_past_addresses
 
 # Besides "left_out_values", these lists in `Upload.outcome` can have details of people.
-QUOTING_LISTS = ("errors", "refused", "left_out", "changes", "consequences", "unknown_choices")
+QUOTING_LISTS = ("errors", "refused", "left_out", "changes", "consequences", "unknown_choices", "gone")
 
 
 def results_naming_user_q(user: User) -> Q:

@@ -41,6 +41,7 @@ WORKED_OUT = {
     "search_name",
     "former_names",
     "mistaken_names",
+    "had_contact",
     "search_vector",
 }
 # These say how to reach the contact person, and no public page shows them.

@@ -64,7 +64,7 @@ MOVING: list[type[Model]] = [
 STAYING_FIELDS: dict[type[Model], set[str]] = {
     Identity: {"small_picture", "totals_year", "sender_address", "second_factor"},
     FeeSettings: {"statement_until"},
-    Member: {"search_vector", "former_names", "mistaken_names", "edited_at", "confirmed_on"},
+    Member: {"search_vector", "former_names", "mistaken_names", "had_contact", "edited_at", "confirmed_on"},
     MemberPhoto: {"small"},
     MembershipStep: {"lowered_fees"},
     Note: {"content_type"},

@@ -13,15 +13,19 @@ from django.utils import translation
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.shortening import shorten
+from members.directory.export import PRIVATE_COLUMNS
+from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.column_titles import COLUMNS, match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import MemberTable, read_table
+from members.import_export.two_people import is_unclear_who_is_who, match_titles_and_people, topic_of
 from members.models import Member
 from members.people.access import revoke_unanswered_invitations
 from members.people.contact_persons import invitations_to_former_contacts
 from members.vocabulary.english import untranslated_tags
 
 QUOTED_LENGTH_MAX = 60
+CHOOSE = "The file would change existing members. Pass --replace to change them, or --keep to add only the new ones."
 
 
 class Command(BaseCommand):
@@ -31,8 +35,11 @@ class Command(BaseCommand):
         columns = f"needs the column “name”; the columns are: {', '.join(COLUMNS)}. Usual Lithuanian titles work too."
         parser.add_argument("file", type=Path, help=columns)
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
+        choice = parser.add_mutually_exclusive_group()
+        choice.add_argument("--replace", action="store_true", help="give existing members the file's values")
+        choice.add_argument("--keep", action="store_true", help="leave existing members as they are")
 
-    def handle(self, *args: Any, file: Path, dry_run: bool, **options: Any) -> None:
+    def handle(self, *args: Any, file: Path, dry_run: bool, replace: bool, keep: bool, **options: Any) -> None:
         """Add or update members from the file and print the changes. With `dry_run`, only print them.
 
         If any row has an error, import nothing, list the errors by line and column, and raise CommandError.
@@ -44,16 +51,23 @@ class Command(BaseCommand):
                 raise CommandError(f"{file}: {error.strerror}.") from error
             except ValidationError as error:
                 raise CommandError(f"{file}: {' '.join(error.messages)}") from error
-            columns = match_titles_to_fields(table.titles)
+            is_exact = set(table.titles) <= set(COLUMNS)
+            columns = match_titles_to_fields(table.titles) if is_exact else match_titles_and_people(table.titles)
             self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
             importer = Importer(table.titles, columns, table.rows, table.failed_cells)
+            if keep:
+                importer.drop_unticked_changes(ticks=())
             self.report_problems(importer)
             if importer.errors:
                 raise CommandError(f"Nothing was imported: {len(importer.errors)} error(s) in {file}.")
             for effect in importer.effects:
                 self.stdout.write(_describe_member_change(effect))
+            if not replace and any(effect.needs_tick for effect in importer.effects):
+                if not dry_run:
+                    raise CommandError(f"Nothing was imported. {CHOOSE}")
+                self.stderr.write(CHOOSE)
             if not dry_run:
                 for consequence in importer.save_members():
                     self.stderr.write(consequence)
@@ -83,8 +97,11 @@ class Command(BaseCommand):
                         f"{file}, line {line}, column {index + 1}: the column has no name in the header."
                     )
         left_out = [title for title, column in zip(table.titles, columns, strict=True) if column is None]
-        if left_out:
-            self.stderr.write(f"Columns left out, as they are unknown or repeated: {', '.join(left_out)}")
+        is_unclear = is_unclear_who_is_who(table.titles)
+        if doubtful := [title for title in left_out if is_unclear and topic_of(title) in PRIVATE_COLUMNS]:
+            self.stderr.write(f"Columns left out, as they may not be the contact person's: {'; '.join(doubtful)}")
+        if unknown := [title for title in left_out if title not in doubtful]:
+            self.stderr.write(f"Columns left out, as they are unknown or repeated: {', '.join(unknown)}")
         if table.unread:
             self.stderr.write(f"Not read: {', '.join(table.unread)}")
         if table.encoding:
@@ -94,14 +111,19 @@ class Command(BaseCommand):
         """Print the ignored rows and suspensions, the replaced contacts, the skipped cells and the errors to stderr."""
         for line, text in importer.left_out:
             self.stderr.write(f"line {line}: left out, as it does not look like a member: {_quote_and_truncate(text)}")
+        for line, name, reason in importer.gone:
+            quoted = f"{_quote_and_truncate(name)} ({_quote_and_truncate(reason)})"
+            self.stderr.write(f"line {line}: left out, as it seems to be suspended or gone: {quoted}")
+        for listed_name, name in importer.renamed:
+            self.stderr.write(f"{listed_name}: known by a former name or code, and now called {name}.")
         for member in importer.members_to_suspend:
             self.stderr.write(f"{member}: suspended in the file, but active in the portal. Suspend it at the desk.")
-        # The command's own imports are not logged, so any of them may be a repeated one.
-        for name in importer.names_with_replaced_contacts(is_repeated=True):
-            self.stderr.write(
-                f"{name}: the file changes the contact person or the billing email."
-                " Check that it does not bring back somebody who has left."
-            )
+        for effect in importer.effects:
+            if effect.needs_tick and effect.changes.keys() & {"contact_name", "contact_email", BILLING_EMAIL}:
+                self.stderr.write(
+                    f"{effect.member}: the file changes the contact person or the billing email."
+                    " Check that it does not bring back somebody who has left."
+                )
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
         refused_lines = {line for line, _column, _reason, _name in importer.errors}

@@ -9,7 +9,16 @@ from cluster_portal.desk.models import Note
 from cluster_portal.identity.models import Identity
 from members.models import Member
 from tests.support import factories
-from tests.support.members.import_export import PAGE, cells_to_check, choose, download, load, press, preview
+from tests.support.members.import_export import (
+    PAGE,
+    cells_to_check,
+    choose,
+    differences,
+    download,
+    load,
+    press,
+    preview,
+)
 
 pytestmark = pytest.mark.django_db
 CODE = "301844044"
@@ -139,7 +148,7 @@ def test_a_proposal_lapses_if_the_member_gets_a_value_meanwhile(desk):
 def test_a_correction_that_changes_more_than_its_cell_is_shown_first(desk):
     factories.member("Alfa", company_code=CODE)
     page = press(desk, choose(desk, "name;company_code\nUAB Beta;x\n"), typed={"2-company_code": CODE})
-    assert ("<del>Alfa</del>" in page.text, Member.objects.get().name) == (True, "Alfa")
+    assert (differences(page)["name"], Member.objects.get().name) == ([["Alfa", "Alfa", "Beta"]], "Alfa")
 
 
 def test_more_cells_than_a_form_can_have_are_corrected_in_the_file(desk, monkeypatch):
@@ -151,7 +160,7 @@ def test_more_cells_than_a_form_can_have_are_corrected_in_the_file(desk, monkeyp
 def test_an_erasure_stands_out(desk):
     factories.member("Alfa", employees=5)
     page = choose(desk, "name;employees\nAlfa;\n")
-    assert ("Bus ištrinta 1 reikšmė" in page.text, "status late" in page.text) == (True, True)
+    assert ("Tuščia – ištrins" in page.text, "status late" in page.text) == (True, True)
 
 
 def test_activities_are_proposed_as_offers_and_the_result_leads_to_their_translation(desk):

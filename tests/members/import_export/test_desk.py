@@ -25,7 +25,7 @@ from news.mail.emails import queue_invitations
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
-from tests.support.members.import_export import PAGE, cells_to_check, choose, download, press
+from tests.support.members.import_export import PAGE, cells_to_check, choose, differences, download, press
 
 pytestmark = pytest.mark.django_db
 
@@ -61,7 +61,7 @@ def test_a_file_from_excel_is_shown_before_it_is_written_and_the_second_time_cha
     content = EXCEL.format(area=area.name_lt).encode("cp1257")
     page = choose(desk, content)
     assert page.context["upload"].outcome["errors"] == []
-    assert "Įkūrimo metai: <del>1998</del> → <ins>1999</ins>" in text(page)
+    assert differences(page)["founded"] == [["Senas vardas", "1998", "1999"]]
     assert "windows-1257" in text(page)
     assert Member.objects.get() == known
     assert "1 naujas narys" in text(press(desk, page))
@@ -235,13 +235,13 @@ def test_a_new_member_that_may_be_there_already_is_shown_first(desk):
     renamed.name = "Gama"
     renamed.save()
     rows = 'Naujas;\nUAB "Alfa";121215434\nUAB „BaltLed“;110053842\n'
-    rows += "Uždaroji akcinė bendrovė „Sviesos sprendimai“;\nUAB „Senasis vardas“;\n"
+    rows += "Uždaroji akcinė bendrovė „Sviesos sprendimai“;\nUAB „Vardas senasis“;\n"
     page = choose(desk, "Pavadinimas;Įmonės kodas\n" + rows)
     first = [(row[1], row[3][0]) for row in page.context["upload"].outcome["changes"][:2]]
     said = "Panašiai vadinasi narys"
     assert first == [
         ("Sviesos sprendimai", [said, "", "BaltLed"]),
-        ("Senasis vardas", [said, "", "Gama"]),
+        ("Vardas senasis", [said, "", "Gama"]),
     ]
     assert "2 nauji nariai vadinasi panašiai kaip jau esantys." in text(page)
     press(desk, page)
@@ -385,7 +385,7 @@ def test_what_has_changed_since_it_was_shown_is_shown_again(desk):
     Member.objects.update(founded=1990)
     page = press(desk, page)
     assert "Tai, ką matėte, nebegalioja." in text(page)
-    assert "<del>1990</del> → <ins>1999</ins>" in text(page)
+    assert differences(page) == {"founded": [["Alfa", "1990", "1999"]]}
     member.refresh_from_db()
     assert member.founded == 1990
     press(desk, page)
@@ -436,7 +436,7 @@ def test_a_file_waits_for_its_person_alone_and_not_for_long(desk, client, coordi
 def test_of_a_long_text_the_part_is_shown_that_differs(desk):
     factories.member("Alfa", description_lt="žodis " * 200 + "senas")
     page = choose(desk, f"name;description_lt\nAlfa;{'žodis ' * 200}naujas\n")
-    assert ("žodis senas</del>" in text(page), "žodis naujas</ins>" in text(page)) == (True, True)
+    assert ("žodis senas</td>" in text(page), "žodis naujas</td>" in text(page)) == (True, True)
 
 
 def test_the_columns_that_the_portal_writes_are_known_in_both_languages(desk, coordinator):
@@ -529,4 +529,4 @@ def test_the_preview_names_the_members_whose_english_summary_stays_behind(desk):
     factories.member("Beta", summary_lt="Viriname.", summary_en="We weld.")
     factories.member("Gama", summary_lt="Viriname.", summary_en="")
     page = choose(desk, "name,summary_lt,summary_en\nAlfa,Dažome.,We weld.\nBeta,Dažome.,We paint.\nGama,Dažome.,\n")
-    assert "patikrinkite ir anglišką: Alfa </p>" in " ".join(page.text.split())
+    assert "patikrinkite ir anglišką: Alfa </span>" in " ".join(page.text.split())

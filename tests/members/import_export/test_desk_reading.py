@@ -140,7 +140,7 @@ def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_onc
 
 
 def test_the_preview_says_that_a_new_class_changes_no_existing_fee(desk, exempt):
-    factories.member("Alfa")
+    factories.member("Alfa", founded=1999)
     assert "Esamų mokesčių sumos nesikeičia" in markup(preview(desk, CLASSES))
 
 

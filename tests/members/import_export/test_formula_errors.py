@@ -113,7 +113,7 @@ def test_the_desk_names_the_cell_and_imports_the_rest_of_the_row(client, coordin
     file = SimpleUploadedFile("nariai.csv", "Pavadinimas;Įmonės kodas;Darbuotojai\nAlfa;#N/A;7\n".encode())
     page = client.post(address, {"file": file, "choose": ""}, follow=True)
     assert "2 eilutė (Įmonės kodas)" in page.text
-    client.post(address, {"import": page.context["seen"]})
+    client.post(address, {"import": page.context["seen"], "take-employees": "on"})
     assert Member.objects.values_list("company_code", "employees").get() == (CODE, 7)
 
 

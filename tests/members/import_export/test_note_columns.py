@@ -108,9 +108,9 @@ def test_the_desks_search_finds_a_member_by_its_note(desk, client, page):
     assert client.get("/api/v1/members?q=zukas").json()["count"] == 0
 
 
-def test_the_preview_names_a_new_member_whose_remark_speaks_of_leaving(desk):
-    page = preview(desk, "name;Pastabos\nUAB Alfa;IŠSTOJO 2020-06-30\nUAB Beta;kita\n")
-    assert "apie išstojimą: Alfa Vidinės pastabos" in " ".join(visible_words(page))
+def test_a_title_stays_text_too(desk):
+    press(desk, match(desk, "name;[words](https://example.org/)\nUAB Alfa;x\n", keeps_rest="on"))
+    assert notes() == [("Alfa", "[words] (https://example.org/): x")]
 
 
 def test_a_row_that_is_not_imported_leaves_no_note(desk):

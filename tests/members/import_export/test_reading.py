@@ -33,9 +33,9 @@ def workbook(sheets: dict[str, list[list]], *merged: str, hidden: str = "") -> b
     ("above", "titles"),
     [
         ("Narių sąrašas 2026;;\n\nPavadinimas;Įm. kodas;Miestas\n", ["Pavadinimas", "Įm. kodas", "Miestas"]),
-        ("Įmonė;;Kontaktai;\n;Kodas;Miestas;\n", ["Įmonė", "Kodas", "Miestas"]),
+        ("Įmonė;;Kontaktai;\n;Kodas;Miestas;\n", ["Įmonė", "Kodas", "Kontaktai › Miestas"]),
         ("Nariai 2026 m.;;\nĮmonė;;Miestas\n;Kodas;\n", ["Įmonė", "Kodas", "Miestas"]),
-        ("Pavadinimas;Rekvizitai;Savivaldybė\n;Kodas;\n", ["Pavadinimas", "Kodas", "Savivaldybė"]),
+        ("Pavadinimas;Rekvizitai;Savivaldybė\n;Kodas;\n", ["Pavadinimas", "Rekvizitai › Kodas", "Savivaldybė"]),
         ("Pavadinimas;Kodas;Savivaldybė\n1;2;3\n", ["Pavadinimas", "Kodas", "Savivaldybė"]),
         ("", ["name", "company_code", ""]),
         (

@@ -1,0 +1,235 @@
+"""Tests that an import changes an existing member, or adds one that is gone, only with a tick."""
+
+import random
+from datetime import date
+
+import pytest
+from django.urls import reverse
+
+from cluster_portal.desk.models import Note
+from cluster_portal.identity.current import identity
+from members.desk.contacts import contacts_of
+from members.models import Billing, Member, Transfer
+from tests.support import factories
+from tests.support.clients import browser_of
+from tests.support.forms import filled_in
+from tests.support.markup import visible_words
+from tests.support.members.import_export import choose, differences, download, load, press, preview
+from tests.support.members.register import merged, page, remove
+
+pytestmark = pytest.mark.django_db
+CODE = "301844044"
+OTHER_CODE = "121215434"
+
+
+def add(desk, content: str):
+    """Import the list with nothing ticked."""
+    return press(desk, preview(desk, content), tick="")
+
+
+def rename(desk, member: Member, name: str, **more: str) -> None:
+    address = page("rename", member)
+    assert desk.post(address, filled_in(desk.get(address), "legal_name") | {"name": name, **more}).status_code == 302
+
+
+def let_contact_leave(desk, member: Member) -> None:
+    address = reverse(
+        "admin:members_member_person_left", args=[member.pk], query={"person": contacts_of(member)[0].key}
+    )
+    previewed = filled_in(desk.post(address, {"_preview": ""}))["previewed"]
+    assert desk.post(address, {"previewed": previewed}).status_code == 302
+
+
+def edit_as_member(member: Member, **typed: str) -> None:
+    editor = factories.person()
+    member.representatives.create(user=editor, role="editor")
+    browser = browser_of(editor)
+    address = reverse("edit-organisation", args=[member.slug])
+    form = browser.get(address).context["form"]
+    shown = {name: value for name in form.fields if (value := form[name].value()) is not None}
+    assert browser.post(address, shown | typed).status_code == 302
+
+
+def everything() -> list[list]:
+    members = Member.with_mistakes.order_by("pk").values()
+    return [list(rows) for rows in (members, Note.objects.values(), Billing.objects.values())]
+
+
+def test_only_the_ticked_column_arrives_and_the_members_own_words_stay(desk):
+    add(desk, "name;website;summary_lt;employees\nUAB Alfa;sena.example;Sena.;8\n")
+    edit_as_member(Member.objects.get(), website="", summary_lt="Nauja.", employees="60")
+    checked = preview(desk, "name;website;summary_lt;employees;founded\nUAB Alfa;sena.example;Sena.;8;1999\n")
+    assert differences(checked) == {
+        "website": [["Alfa", "", "https://sena.example"]],
+        "summary_lt": [["Alfa", "Nauja.", "Sena."]],
+        "employees": [["Alfa", "60", "8"]],
+        "founded": [["Alfa", "", "1999"]],
+    }
+    assert not [name for name in filled_in(checked) if name.startswith("take-")]
+    before = everything()
+    checked = press(desk, checked, tick="")
+    assert "Nieko nepakeista" in checked.text
+    assert (everything(), Transfer.objects.count()) == (before, 1)
+    result = press(desk, checked, tick="founded")
+    assert Member.objects.values_list("website", "summary_lt", "employees", "founded").get() == ("", "Nauja.", 60, 1999)
+    assert "nepakeista: Svetainė, " in " ".join(visible_words(result))
+
+
+def test_a_contact_person_is_one_box_and_so_are_the_notes(desk):
+    factories.member("Alfa", contact_name="Ona", contact_phone="+37060000001", founded=1990)
+    content = (
+        "name;contact_name;contact_email;contact_phone;founded;Pastabos;Komentarai\nAlfa;Jonas;j@a.lt;;seniai;a;b\n"
+    )
+    checked = preview(desk, content)
+    assert list(differences(checked)) == ["contact_name", "private_note"]
+    press(desk, checked, tick="contact_name")
+    assert Member.objects.values_list("contact_name", "contact_email", "contact_phone").get() == ("Jonas", "j@a.lt", "")
+    assert not Note.objects.exists()
+
+
+def test_an_edited_download_needs_one_tick_which_a_new_preview_keeps(desk):
+    factories.member("Alfa", founded=1990, address="Sena g. 1", contact_name="Ona", email="info@a.lt")
+    edited = download(desk, ending="csv").replace(b"1990", b"1999").replace(b"Sena", b"Nauja")
+    checked = press(desk, choose(desk, edited), "recheck", tick="all")
+    assert filled_in(checked)["take-all"] == "on"
+    press(desk, checked, tick="all")
+    assert Member.objects.values_list("founded", "address", "email").get() == (1999, "Nauja g. 1", "info@a.lt")
+
+
+def test_a_typed_value_for_an_existing_member_brings_up_its_box(desk):
+    factories.member("Alfa", founded=1990)
+    checked = press(desk, choose(desk, "name;founded\nAlfa;x\nUAB Beta;\n"), typed={"2-founded": "1999"}, tick="")
+    assert (list(differences(checked)), Member.objects.count()) == (["founded"], 1)
+
+
+def test_a_founder_with_only_a_name_takes_its_whole_row_even_after_a_typo(desk):
+    founder = factories.member("Alfaa", is_founder=True, joined_on=identity().formed_on)
+    rename(desk, founder, "Alfa", was_mistake="on")
+    add(desk, "name;contact_name;joined_on;Pastabos\nUAB Alfa;Ona;2021-03-05;x\n")
+    assert Member.objects.values_list("contact_name", "joined_on").get() == ("Ona", date(2021, 3, 5))
+    assert Note.objects.get().text == "Pastabos: x"
+
+
+@pytest.mark.parametrize("column", ["contact_email", "email"])
+def test_a_member_whose_only_detail_was_emptied_does_not_get_it_back(desk, column):
+    content = f"name;{column}\nAlfa;ona@a.lt\n"
+    add(desk, content)
+    if column == "email":
+        Member.objects.update(email="")
+    else:
+        let_contact_leave(desk, Member.objects.get())
+    add(desk, content)
+    assert Member.objects.values_list(column).get() == ("",)
+
+
+@pytest.mark.parametrize("codes", [("", ""), (CODE, OTHER_CODE), ("", CODE)])
+@pytest.mark.parametrize("step", [1, -1])
+def test_the_rows_of_a_renamed_member_and_of_its_duplicate_are_that_member(desk, tmp_path, codes, step):
+    rows = [f"UAB Alfa;{codes[0]};2021-03-05", f"UAB Alfa LT;{codes[1]};2022-01-01"][::step]
+    content = "\n".join(["name;company_code;joined_on", *rows])
+    add(desk, content)
+    rename(desk, Member.objects.get(name="Alfa"), "Alfa grupė")
+    merged(desk, Member.objects.get(name="Alfa grupė"), Member.objects.get(name="Alfa LT"), is_same="on")
+    before = everything()
+    outcome = add(desk, content).context["outcome"]
+    assert (outcome.added, outcome.errors, outcome.updated + outcome.unchanged) == (0, [], 2)
+    assert "0 added, 0 updated, 2 unchanged." in load(tmp_path, content, keep=True, replace=False)[0]
+    assert everything() == before
+
+
+def test_a_former_name_does_not_return_and_a_namesake_is_another_organisation(tmp_path):
+    factories.member("Alfa")
+    Member.objects.update(name="Beta", company_code=CODE)
+    _out, err = load(tmp_path, f"name;company_code;founded\nAlfa;{OTHER_CODE};\n", dry_run=True)
+    assert "former name" not in err
+    _out, err = load(tmp_path, "name;founded\nAlfa;1999\n")
+    assert "Alfa: known by a former name or code, and now called Beta." in err
+    assert Member.objects.values_list("name", "founded").get() == ("Beta", 1999)
+
+
+def test_the_command_changes_existing_members_only_when_told_to(tmp_path):
+    factories.member("Alfa", founded=1990)
+    factories.member("Beta")
+    content = "name;employees\nAlfa;1\nBeta;2\nGama;3\n"
+    out, err = load(tmp_path, content, replace=False)
+    assert "~ Alfa: employees “” → “1”" in out
+    assert err.startswith("Nothing was imported. The file would change existing members. Pass --replace")
+    assert "--keep" in load(tmp_path, content, replace=False, dry_run=True)[1]
+    assert dict(Member.objects.values_list("name", "employees")) == {"Alfa": None, "Beta": None}
+    load(tmp_path, content, keep=True, replace=False)
+    assert dict(Member.objects.values_list("name", "employees")) == {"Alfa": None, "Beta": 2, "Gama": 3}
+    load(tmp_path, content, replace=True)
+    assert Member.objects.get(name="Alfa").employees == 1
+
+
+GONE = (
+    "Pavadinimas;Statusas;Pastabos;Įkurta\n"
+    "UAB Alfa;Aktyvus;Perka buvusią gamyklą;\n"
+    "UAB Beta;Narystė sustabdyta;;\n"
+    "UAB Gama;;Išstojo 2025-06-30;seniai\n"
+)
+
+
+def test_a_new_row_that_is_suspended_or_gone_is_left_out_unless_it_is_ticked(desk):
+    checked = preview(desk, GONE)
+    assert "Beta Statusas: Narystė sustabdyta UAB Gama Pastabos: Išstojo" in " ".join(visible_words(checked))
+    result = press(desk, checked, tick="all")
+    assert Member.objects.get().name == "Alfa"
+    assert "nebe nariai: UAB Beta, UAB Gama" in " ".join(visible_words(result))
+    result = press(desk, preview(desk, GONE), tick="row-3")
+    assert [member.name for member in Member.objects.all()] == ["Alfa", "Beta"]
+    assert "sustabdykite jų puslapiuose: Beta" in " ".join(visible_words(result))
+
+
+def test_a_ticked_row_with_a_cell_to_check_is_shown_first(desk):
+    checked = press(desk, preview(desk, GONE), tick="row-4")
+    assert (len(checked.context["outcome"].cells), Member.objects.count()) == (1, 0)
+
+
+def test_the_command_leaves_out_what_is_suspended_or_gone_and_says_so(tmp_path):
+    out, err = load(tmp_path, GONE)
+    assert out == "+ Alfa\n1 added, 0 updated, 0 unchanged.\n"
+    assert err.count("left out, as it seems to be suspended or gone") == 2
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_an_old_list_undoes_no_random_changes(desk, seed):
+    chance = random.Random(seed)
+    cells = {
+        "company_code": factories.company_code,
+        "website": "https://nr{}.example".format,
+        "summary_lt": "Gaminys Nr. {}.".format,
+        "employees": str,
+        "joined_on": "2021-03-1{}".format,
+        "billing_email": "saskaitos@nr{}.example".format,
+        "Pastabos": "pastaba {}".format,
+    }
+    columns = chance.sample(sorted(cells), seed)
+    rows = [["name", "contact_email", *columns]]
+    for number in range(7):
+        rows.append([f"Narys {number}", f"ona@nr{number}.example", *(cells[column](number) for column in columns)])
+    content = "\n".join(map(";".join, rows))
+    add(desk, content)
+
+    def edit(member):
+        typed = {name: chance.choice(["", new]) for name, new in (("website", "kita.example"), ("employees", "60"))}
+        edit_as_member(member, summary_lt="Savi žodžiai.", **typed)
+
+    def merge(member):
+        merged(desk, chance.choice(Member.objects.public().exclude(pk=member.pk)), member, is_same="on")
+
+    changes = [
+        edit,
+        merge,
+        lambda member: rename(desk, member, f"Kitas {chance.randrange(10**6)}", was_mistake=chance.choice(["", "on"])),
+        lambda member: member.contact_email and let_contact_leave(desk, member),
+        lambda member: remove(desk, member),
+        lambda member: Billing.objects.filter(member=member).update(email=""),
+        lambda member: Note.objects.filter(object_id=member.pk).delete(),
+    ]
+    for change in chance.sample(changes * 2, 10):
+        change(chance.choice(Member.objects.public()))
+
+    before = everything()
+    assert add(desk, content).context["faults"] == []
+    assert everything() == before
