@@ -67,11 +67,7 @@ def match_titles_and_people(titles: list[str]) -> list[str | None]:
     if names := [index for index, title in enumerate(titles) if column_for_title(title) == NAME]:
         start = max(names, key=lambda index: index in said)
         columns[start] = NAME
-        for index in range(start + 1, len(titles)):
-            if topics[index] not in (EMAIL, PHONE, BETWEEN):
-                break
-            if column_for_title(titles[index]):
-                following.append(index)
+        following = [index for index in _find_details_after(start, topics) if column_for_title(titles[index])]
 
     for field in (EMAIL, PHONE):
         own = [
@@ -87,6 +83,18 @@ def match_titles_and_people(titles: list[str]) -> list[str | None]:
         if len(twins) == 1 or topics.count(NAME) < 2:
             columns[best] = field
     return columns
+
+
+def _find_details_after(name_index: int, topics: list[str]) -> range:
+    """Return the columns that follow a person's name with nothing between but that person's details."""
+    end = name_index + 1
+    while end < len(topics) and topics[end] in (EMAIL, PHONE, BETWEEN):
+        end += 1
+    # In „El. paštas;Atstovas;El. paštas;Vadovas“, each address may stand before its owner.
+    first_name = topics.index(NAME)
+    if first_name and topics[first_name - 1] in (EMAIL, PHONE) and NAME in topics[end : end + 1]:
+        return range(0)
+    return range(name_index + 1, end)
 
 
 def _with_private_details(titles: list[str]) -> list[str]:

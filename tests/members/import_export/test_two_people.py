@@ -37,6 +37,7 @@ CONTACT = ("contact_name", "contact_email", "contact_phone")
         "El. paštas;*Kontaktinis asmuo;*Tel.;Mob.",
         "*El. paštas;*Tel.;Adresas;*Kontaktinis asmuo;Buhalterės el. paštas;Viešas el. paštas",
         "director;email;*contact;*phone",
+        "Tel.;El. paštas;*Kontaktinis asmuo;El. paštas;Direktorius",
     ],
 )
 def test_only_the_starred_columns_are_proposed_for_the_contact_person(titles):
