@@ -77,7 +77,13 @@ class FormerNames:
         self.index = MemberIndex([])
         for pk, name, legal_name, code in history.values_list("owner", "name", "legal_name", "company_code").distinct():
             member = self.members.get(pk)
-            if member and (name != member.name or code not in ("", member.company_code)):
+            if member is None:
+                continue
+            if (
+                name != member.name
+                or legal_name not in ("", member.legal_name)
+                or code not in ("", member.company_code)
+            ):
                 # What the portal has learnt since then still tells the member from a namesake.
                 known = {"legal_name": legal_name or member.legal_name, "company_code": code or member.company_code}
                 self.index.add(Member(pk=pk, name=name, **known))

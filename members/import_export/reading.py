@@ -24,9 +24,9 @@ from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.base.uploads.sandbox import run_in_sandbox
 from members.directory.export import unescape_formula
 from members.import_export import workbook_parser
-from members.import_export.column_titles import COLUMNS, OFFICER, UPPER_TITLE_MARK, column_for_title, normalise_title
+from members.import_export.column_titles import COLUMNS, UPPER_TITLE_MARK, column_for_title, normalise_title
 from members.import_export.rows import LEGAL_FORM, NON_MEMBERS, RUNNING_NUMBER, Line
-from members.import_export.two_people import NAME, is_unclear_who_is_who, topic_of
+from members.import_export.two_people import is_about_officer, is_unclear_who_is_who, topic_of
 
 ROWS_MAX = 10_000
 COLUMNS_MAX = 100
@@ -362,10 +362,10 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
 
 
 def tells_people_apart(upper: list[str], lower: Sequence[str] = ()) -> bool:
-    """Return whether these are two rows of a header in which a title such as „Vadovas“ stands above a person's name."""
-    # A line such as „Tvirtinu: vadovė“ would reach over the organisation's name too.
+    """Return whether these are two rows of a header in which a title such as „Vadovas“ heads a person's details."""
+    # A line such as „Direktorės sąrašas“ would reach over the organisation's name too.
     return "name" in columns_named_by(join_header_rows(upper, lower)) and any(
-        OFFICER.search(normalise_title(above)) and column_for_title(below) == NAME and above != below
+        is_about_officer(above) and ":" not in above and above != below and (topic_of(below) or below == "Name")
         for above, below in zip(upper, lower, strict=False)
     )
 

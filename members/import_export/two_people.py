@@ -1,7 +1,9 @@
 """Telling the contact person's columns from those of other people. Only the contact person is invited, and votes."""
 
 import re
+from collections.abc import Sequence
 
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.directory.export import PRIVATE_COLUMNS
 from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.column_titles import (
@@ -11,7 +13,11 @@ from members.import_export.column_titles import (
     match_titles_to_fields,
     normalise_title,
 )
+from members.import_export.rows import Line
 
+Rows = Sequence[tuple[Line, list[str]]]
+ROWS_SAMPLED = 30
+FULL_NAME = re.compile(r"[^\W\d]+([ -][^\W\d]+){1,3}")
 # These are the topics of columns: a person's name, email or phone, and what else may stand among them.
 NAME, EMAIL, PHONE = PRIVATE_COLUMNS
 BETWEEN = "between"
@@ -20,12 +26,11 @@ TOPICS = {
     PHONE: re.compile(r"\b(telefon|mobilusis|mobile|(tele)?phone)"),
     BETWEEN: re.compile(r"^(((kontaktinio asmens|\w+o) )?pareig\w+|position|(job )?title|role)$"),
     NAME: re.compile(
-        r"\b((vadov|pirminink|savinink|prezident|atstov|vadybinink|pavaduotoj)(as|e|a)|(direktor|administrator)(ius|e)"
-        r"|buhalter(is|e)|asmuo|vardas)\b|^((first|full) )?name$"
-        r"|\b(director|ceo|manager|head|owner|accountant|person|representative)( name)?$"
+        rf"{OFFICER.pattern}|\b(atstov(as|e)|asmuo|vardas)\b|^((first|full) ?)?name$"
+        r"|\b(person|representative|contacts?)( name)?$"
     ),
 }
-SAYS_CONTACT = re.compile(r"\b(kontaktini|atstovo\b|contact\b(?! (details|info)))")
+SAYS_CONTACT = re.compile(r"\b(kontaktini|atstov|contact\b(?! (details|info)))")
 SAYS_FIRM = re.compile(r"\b(imon|organizacij|bendrov|company|organisation|office)")
 
 
@@ -45,29 +50,43 @@ def is_about_officer(title: str) -> bool:
     return bool(topic_of(title) and column_for_title(title) != BILLING_EMAIL and OFFICER.search(normalise_title(title)))
 
 
-def is_unclear_who_is_who(titles: list[str]) -> bool:
+def find_topics(titles: list[str], rows: Rows = ()) -> list[str]:
+    """Return each column's topic. No list of job titles is complete, so an unknown column of names is a person too."""
+    topics = [topic_of(title) for title in titles]
+    for index, column in enumerate(match_titles_to_fields(titles)):
+        filled = [cells[index] for _line, cells in rows[:ROWS_SAMPLED] if cells[index]]
+        names = [cell for cell in filled if FULL_NAME.fullmatch(cell) and cell.istitle()]
+        if column is None and len(names) > len(filled) / 2:
+            topics[index] = NAME
+    return topics
+
+
+def is_unclear_who_is_who(titles: list[str], rows: Rows = ()) -> bool:
     """Return whether a row has several people, emails or phones. Public and billing ones say whose they are."""
-    topics = [topic_of(title) for title in _with_private_details(titles)]
+    topics = find_topics(_with_private_details(titles, rows), rows)
     has_officers_detail = any(is_about_officer(title) and topic_of(title) in (EMAIL, PHONE) for title in titles)
     return has_officers_detail or any(topics.count(topic) > 1 for topic in PRIVATE_COLUMNS)
 
 
-def match_titles_and_people(titles: list[str]) -> list[str | None]:
+def match_titles_and_people(titles: list[str], rows: Rows = ()) -> list[str | None]:
     """Return what `match_titles_to_fields` does, but None for each detail that may be another person's."""
-    titles = _with_private_details(titles)
+    titles = _with_private_details(titles, rows)
     columns = match_titles_to_fields(titles)
-    if not is_unclear_who_is_who(titles):
+    if not is_unclear_who_is_who(titles, rows):
         return columns
     columns = [None if column in PRIVATE_COLUMNS else column for column in columns]
-    topics = [topic_of(title) for title in titles]
+    topics = find_topics(titles, rows)
     words = [normalise_title(title) for title in titles]
     said = {index for index, text in enumerate(words) if SAYS_CONTACT.search(text)}
 
     following = []
     if names := [index for index, title in enumerate(titles) if column_for_title(title) == NAME]:
-        start = max(names, key=lambda index: index in said)
+        start = max(names, key=lambda index: (index in said, "atstovas" not in words[index]))
         columns[start] = NAME
-        following = [index for index in _find_details_after(start, topics) if column_for_title(titles[index])]
+        following = [one for one in _find_details_after(start, topics) if one in said or column_for_title(titles[one])]
+    if sum(topics[index] == NAME for index in said) > 1:
+        # Such a title then fits two people.
+        said.clear()
 
     for field in (EMAIL, PHONE):
         own = [
@@ -85,6 +104,13 @@ def match_titles_and_people(titles: list[str]) -> list[str | None]:
     return columns
 
 
+def is_another_person(stored_name: str, listed_name: str) -> bool:
+    """Return whether the names differ in more than the order, the accents or the words that only one of them has."""
+    stored = set(unaccented_lower_words(stored_name))
+    listed = set(unaccented_lower_words(listed_name))
+    return not (stored <= listed or listed <= stored)
+
+
 def _find_details_after(name_index: int, topics: list[str]) -> range:
     """Return the columns that follow a person's name with nothing between but that person's details."""
     end = name_index + 1
@@ -97,8 +123,8 @@ def _find_details_after(name_index: int, topics: list[str]) -> range:
     return range(name_index + 1, end)
 
 
-def _with_private_details(titles: list[str]) -> list[str]:
+def _with_private_details(titles: list[str], rows: Rows) -> list[str]:
     """Respell "email" and "phone", which name the public fields, if they may well be a person's."""
-    if NAME in map(topic_of, titles) and EMAIL not in map(column_for_title, titles):
+    if EMAIL not in titles and NAME in find_topics(titles, rows):
         return [title.capitalize() if title in ("email", "phone") else title for title in titles]
     return titles

@@ -1,4 +1,4 @@
-"""A member records that it has had a contact person. One that was changed earlier may have had one."""
+"""A member records that it has had a contact person. Any but an untouched one of the set-up may have had one."""
 
 import pgtrigger.compiler
 import pgtrigger.migrations
@@ -24,7 +24,8 @@ class Migration(migrations.Migration):
         ),
         migrations.RunSQL(
             "UPDATE members_member SET had_contact = TRUE"
-            " WHERE contact_email = '' AND updated_at > created_at + interval '1 second'",
+            " WHERE contact_email = ''"
+            " AND (NOT (is_founder OR is_coordinator) OR updated_at > created_at + interval '1 second')",
             migrations.RunSQL.noop,
         ),
     ]

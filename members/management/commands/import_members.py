@@ -51,8 +51,9 @@ class Command(BaseCommand):
                 raise CommandError(f"{file}: {error.strerror}.") from error
             except ValidationError as error:
                 raise CommandError(f"{file}: {' '.join(error.messages)}") from error
-            is_exact = set(table.titles) <= set(COLUMNS)
-            columns = match_titles_to_fields(table.titles) if is_exact else match_titles_and_people(table.titles)
+            columns = match_titles_to_fields(table.titles)
+            if None in columns or not set(table.titles) <= set(COLUMNS):
+                columns = match_titles_and_people(table.titles, table.rows)
             self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
@@ -97,7 +98,7 @@ class Command(BaseCommand):
                         f"{file}, line {line}, column {index + 1}: the column has no name in the header."
                     )
         left_out = [title for title, column in zip(table.titles, columns, strict=True) if column is None]
-        is_unclear = is_unclear_who_is_who(table.titles)
+        is_unclear = is_unclear_who_is_who(table.titles, table.rows)
         if doubtful := [title for title in left_out if is_unclear and topic_of(title) in PRIVATE_COLUMNS]:
             self.stderr.write(f"Columns left out, as they may not be the contact person's: {'; '.join(doubtful)}")
         if unknown := [title for title in left_out if title not in doubtful]:

@@ -160,7 +160,7 @@ def test_more_cells_than_a_form_can_have_are_corrected_in_the_file(desk, monkeyp
 def test_an_erasure_stands_out(desk):
     factories.member("Alfa", employees=5)
     page = choose(desk, "name;employees\nAlfa;\n")
-    assert ("Tuščia – ištrins" in page.text, "status late" in page.text) == (True, True)
+    assert ("Tuščia – bus ištrinta" in page.text, "status late" in page.text) == (True, True)
 
 
 def test_activities_are_proposed_as_offers_and_the_result_leads_to_their_translation(desk):

@@ -582,7 +582,7 @@ def test_the_command_warns_of_a_replaced_contact_and_revokes_their_invitation(tm
 
 
 def test_certificates_are_names_and_no_answers(tmp_path, client):
-    cells = ["ISO 9001, ISO 14001", "Taip", "Ne", "Taip, CE", "Žada gauti " * 9]
+    cells = ["ISO 9001, ISO 14001", "Taip", "Ne", "Taip, CE", "Ne, bet planuoja"]
     load(tmp_path, "Pavadinimas;Sertifikatai\n" + "".join(f"UAB Nr{row};{cell}\n" for row, cell in enumerate(cells)))
     assert [member.certifications for member in Member.objects.all()] == [["ISO 9001", "ISO 14001"], [], [], ["CE"], []]
     assert client.get("/api/v1/members?q=14001").json()["count"] == 1

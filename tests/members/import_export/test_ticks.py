@@ -9,7 +9,7 @@ from django.urls import reverse
 from cluster_portal.desk.models import Note
 from cluster_portal.identity.current import identity
 from members.desk.contacts import contacts_of
-from members.models import Billing, Member, Transfer
+from members.models import Billing, Member, Representative, Transfer
 from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
@@ -51,8 +51,8 @@ def edit_as_member(member: Member, **typed: str) -> None:
 
 
 def everything() -> list[list]:
-    members = Member.with_mistakes.order_by("pk").values()
-    return [list(rows) for rows in (members, Note.objects.values(), Billing.objects.values())]
+    tables = (Member.with_mistakes, Note.objects, Billing.objects, Representative.objects)
+    return [list(table.order_by("pk").values()) for table in tables]
 
 
 def test_only_the_ticked_column_arrives_and_the_members_own_words_stay(desk):
@@ -85,6 +85,13 @@ def test_a_contact_person_is_one_box_and_so_are_the_notes(desk):
     press(desk, checked, tick="contact_name")
     assert Member.objects.values_list("contact_name", "contact_email", "contact_phone").get() == ("Jonas", "j@a.lt", "")
     assert not Note.objects.exists()
+
+
+@pytest.mark.parametrize(("name", "email"), [("Ona Šukė", ""), ("Rasa Ūsė", "rasa@a.lt")])
+def test_another_person_does_not_get_the_address_of_the_previous_one(desk, name, email):
+    factories.member("Alfa", contact_name="Rasa", contact_email="rasa@a.lt")
+    press(desk, preview(desk, f"name;contact_name\nAlfa;{name}\n"), tick="contact_name")
+    assert Member.objects.values_list("contact_name", "contact_email").get() == (name, email)
 
 
 def test_an_edited_download_needs_one_tick_which_a_new_preview_keeps(desk):
@@ -147,6 +154,15 @@ def test_a_former_name_does_not_return_and_a_namesake_is_another_organisation(tm
     assert Member.objects.values_list("name", "founded").get() == ("Beta", 1999)
 
 
+def test_neither_a_former_legal_form_nor_a_removed_record_adds_a_member(desk, tmp_path):
+    load(tmp_path, "name\nMB Alfa\nUAB Beta\n")
+    Member.objects.filter(name="Alfa").update(legal_name="UAB „Alfa“")
+    remove(desk, Member.objects.get(name="Beta"))
+    out, err = load(tmp_path, "name\nMB Alfa\nUAB Beta\n", replace=False)
+    assert out == "0 added, 0 updated, 1 unchanged.\n"
+    assert "entered by mistake" in err
+
+
 def test_the_command_changes_existing_members_only_when_told_to(tmp_path):
     factories.member("Alfa", founded=1990)
     factories.member("Beta")
@@ -190,6 +206,22 @@ def test_the_command_leaves_out_what_is_suspended_or_gone_and_says_so(tmp_path):
     out, err = load(tmp_path, GONE)
     assert out == "+ Alfa\n1 added, 0 updated, 0 unchanged.\n"
     assert err.count("left out, as it seems to be suspended or gone") == 2
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        "UAB Alfa;Sustabdyta",
+        "UAB Alfa;Nebe narys",
+        "UAB Alfa;Sutartis nutraukta 2025-03",
+        "UAB Alfa;Neaktyvus",
+        "UAB Alfa;2021;2025-06-30",
+        "UAB Alfa (narystė sustabdyta);2021",
+    ],
+)
+def test_other_ways_to_say_that_a_membership_has_stopped(tmp_path, row):
+    out, _err = load(tmp_path, f"Pavadinimas;Narystė;Narys iki\n{row}\nUAB Beta;2021\n")
+    assert out.startswith("+ Beta\n1 added")
 
 
 @pytest.mark.parametrize("seed", range(6))

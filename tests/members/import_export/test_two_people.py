@@ -38,12 +38,39 @@ CONTACT = ("contact_name", "contact_email", "contact_phone")
         "*El. paštas;*Tel.;Adresas;*Kontaktinis asmuo;Buhalterės el. paštas;Viešas el. paštas",
         "director;email;*contact;*phone",
         "Tel.;El. paštas;*Kontaktinis asmuo;El. paštas;Direktorius",
+        "Vadovo pavardė;El. paštas;*Kontaktinis asmuo;*Tel.",
+        "Chairman;Email;*Contact;*Phone",
+        "*Contact;*Phone;Billing contact;Email",
+        "Atstovas;Atstovo el. paštas;*Kontaktinis asmuo;*Tel.",
+        "*Kontaktinis asmuo 1;*Tel.;Kontaktinis asmuo 2;Kontaktinio asmens 2 el. paštas",
+        "*contact;*e-mail;*phone",
     ],
 )
 def test_only_the_starred_columns_are_proposed_for_the_contact_person(titles):
     columns = match_titles_and_people(titles.replace("*", "").split(";"))
     assert [column in CONTACT for column in columns] == [title.startswith("*") for title in titles.split(";")]
     assert not {"email", "phone"} & set(columns[:4])
+
+
+def test_a_column_of_names_is_a_person_whatever_its_title(desk, tmp_path):
+    content = "Pavadinimas;Technologas;El. paštas;Atstovas;Tel.\nUAB Alfa;Jonas Šukys;j@a.lt;Ona;860000001\n"
+    assert filled_in(choose(desk, content))["2"] == ""
+    load(tmp_path, content)
+    load(tmp_path, "company;name;email\nUAB Beta;Rasa Ūsė-Žemaitė;r@b.lt\n")
+    assert list(Member.objects.values_list("contact_email", "email")) == [("", ""), ("r@b.lt", "")]
+
+
+@pytest.mark.parametrize(
+    "heading",
+    [
+        ";Direktorius;Kontaktinis asmuo;\nPavadinimas;El. paštas;Vardas, pavardė;Tel.",
+        ";Director;;Contact person;\nCompany;Name;Email;Name;Phone",
+        ";Vadovo kontaktai;;\nPavadinimas;El. paštas;Tel.;Kontaktinis asmuo",
+    ],
+)
+def test_an_officer_above_an_email_keeps_it(heading):
+    table = read_table(f"{heading}\nUAB Alfa;x;x;x\n".encode())
+    assert "contact_email" not in match_titles_and_people(table.titles)
 
 
 def test_the_desk_always_stops_at_the_columns_and_the_command_names_the_doubtful_ones(desk, tmp_path):
