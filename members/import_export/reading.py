@@ -490,7 +490,10 @@ def decode_csv(content: bytes) -> tuple[str, str]:
     """
     # Among all encodings, the library mostly picks a wrong one. Its usual threshold refuses lists with many symbols.
     encodings = ["utf_8", "utf_16", "utf_16_le", "cp1257"]
-    match = charset_normalizer.from_bytes(content, cp_isolation=encodings, threshold=1).best()
+    matches = charset_normalizer.from_bytes(content, cp_isolation=encodings, threshold=1)
+    # It may rank valid UTF-8 second, for example for the invisible marks around a copied phone number.
+    utf8 = [match for match in matches if match.encoding == "utf_8" and b"\0" not in content]
+    match = utf8[0] if utf8 else matches.best()
     text = str(match)
     # Some programs save HTML with the extension .xls. A text file may contain a few NUL characters, but not many.
     if match is None or text.lstrip().startswith("<") or text.count("\0") > len(text) // 10:

@@ -218,7 +218,7 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
     elif way == "import":
         file = tmp_path / "nariai.csv"
         file.write_text("name,contact_email\nBeta,kitas@example.org\n")
-        call_command("import_members", str(file))
+        call_command("import_members", str(file), "--replace")
     else:
         merge_members(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
     assert statuses(meeting) == {"Benas": "cancelled"}
