@@ -36,7 +36,9 @@ class Command(BaseCommand):
         parser.add_argument("file", type=Path, help=columns)
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
         choice = parser.add_mutually_exclusive_group()
-        choice.add_argument("--replace", action="store_true", help="give existing members the file's values")
+        choice.add_argument(
+            "--replace", action="store_true", help="change existing members, and add removed records again"
+        )
         choice.add_argument("--keep", action="store_true", help="leave existing members as they are")
 
     def handle(self, *args: Any, file: Path, dry_run: bool, replace: bool, keep: bool, **options: Any) -> None:
@@ -57,7 +59,7 @@ class Command(BaseCommand):
             self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
-            importer = Importer(table.titles, columns, table.rows, table.failed_cells)
+            importer = Importer(table.titles, columns, table.rows, table.failed_cells, add_removed=replace)
             if keep:
                 importer.drop_unticked_changes(ticks=())
             self.report_problems(importer)
