@@ -24,7 +24,8 @@ class MemberIndex:
     def add(self, member: Member) -> None:
         """Index the member under its present name and code. It can still be found by its earlier ones."""
         self.by_name[_comparable_name(member.name)].append(member)
-        self.by_bare_name[bare_name(member.name)].append(member)
+        for name in filter(None, (member.name, member.legal_name)):
+            self.by_bare_name[bare_name(name)].append(member)
         if member.company_code:
             self.by_code[member.company_code] = member
 
@@ -36,8 +37,8 @@ class MemberIndex:
         """Return the members that a row with this name and company code may be about.
 
         The code decides if a member has it. Otherwise the closest spelling counts: the whole name, then the row's name
-        without its legal form, then both names without theirs. A namesake with another code or legal form is another
-        organisation.
+        without its legal form, then both names without theirs, where the member's legal name counts too. A namesake
+        with another code or legal form is another organisation.
         """
         if code in self.by_code:
             return [self.by_code[code]]

@@ -581,6 +581,12 @@ def test_the_command_warns_of_a_replaced_contact_and_revokes_their_invitation(tm
         assert open_invitations().exists() == dry_run
 
 
+@pytest.mark.parametrize("cell", ["Taip (ISO 9001, CE)", "Taip – ISO 9001, CE", "yes: ISO 9001; CE"])
+def test_a_yes_before_the_certificates_is_no_part_of_their_names(tmp_path, cell):
+    load(tmp_path, f'Pavadinimas;Sertifikatai\nUAB Alfa;"{cell}"\n')
+    assert Member.objects.get().certifications == ["ISO 9001", "CE"]
+
+
 def test_certificates_are_names_and_no_answers(tmp_path, client):
     cells = ["ISO 9001, ISO 14001", "Taip", "Ne", "Taip, CE", "Ne, bet planuoja"]
     load(tmp_path, "Pavadinimas;Sertifikatai\n" + "".join(f"UAB Nr{row};{cell}\n" for row, cell in enumerate(cells)))

@@ -163,6 +163,11 @@ def test_neither_a_former_legal_form_nor_a_removed_record_adds_a_member(desk, tm
     assert "entered by mistake" in err
 
 
+def test_a_member_with_a_trade_name_is_known_by_its_legal_name(tmp_path):
+    factories.member("Medinukas", legal_name="UAB „Petraičio medis“")
+    assert load(tmp_path, "name\nPETRAIČIO MEDIS, UAB\n")[0] == "0 added, 0 updated, 1 unchanged.\n"
+
+
 def test_the_command_changes_existing_members_only_when_told_to(tmp_path):
     factories.member("Alfa", founded=1990)
     factories.member("Beta")
@@ -222,6 +227,14 @@ def test_the_command_leaves_out_what_is_suspended_or_gone_and_says_so(tmp_path):
 def test_other_ways_to_say_that_a_membership_has_stopped(tmp_path, row):
     out, _err = load(tmp_path, f"Pavadinimas;Narystė;Narys iki\n{row}\nUAB Beta;2021\n")
     assert out.startswith("+ Beta\n1 added")
+
+
+@pytest.mark.parametrize(
+    ("title", "added"), [("Aktyvus narys", 1), ("Ar narys?", 1), ("Active", 1), ("Eksportuoja", 2)]
+)
+def test_a_no_under_the_title_of_membership_is_gone(tmp_path, title, added):
+    load(tmp_path, f"Pavadinimas;{title}\nUAB Alfa;Ne\nUAB Beta;Taip\n")
+    assert Member.objects.count() == added
 
 
 @pytest.mark.parametrize("seed", range(6))
