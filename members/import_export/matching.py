@@ -150,7 +150,7 @@ def _legal_form(name: str) -> str:
 
 
 def _may_be_same(namesake: Member, code: str, form: str) -> bool:
-    """Return whether a row with this legal form, and with a code that no member has, may be about its namesake."""
+    """Return whether a row with this company code and legal form may be about the member that has the same name."""
     if code and namesake.company_code not in ("", code):
         return False
     stored_form = _legal_form(namesake.name) or _legal_form(namesake.legal_name)

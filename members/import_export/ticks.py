@@ -1,4 +1,7 @@
-"""The boxes of the preview. Without a tick, an import only adds members and completes those that have just a name."""
+"""The checkboxes ("boxes") on the import's preview page, with which the user allows changes to existing members.
+
+With none ticked, an import only adds members, and completes those that have just a name.
+"""
 
 from django.db.models import Q
 
@@ -12,7 +15,7 @@ CONTACT = "contact_name"
 
 
 def box_of_column(column: str) -> str:
-    """Return the box that takes a column. A person's details share one, so that two people are never mixed."""
+    """Return the name of a column's checkbox. The contact person's columns share one, so no two people are mixed."""
     return CONTACT if column in PRIVATE_COLUMNS else column
 
 

@@ -18,7 +18,8 @@ from members.import_export.rows import Line
 Rows = Sequence[tuple[Line, list[str]]]
 ROWS_SAMPLED = 30
 FULL_NAME = re.compile(r"[^\W\d]+([ -][^\W\d]+){1,3}")
-# These are the topics of columns: a person's name, email or phone, and what else may stand among them.
+# A column's topic is a person's name, email or phone. BETWEEN is a job title, or a public or billing detail, which
+# may stand between a person's name and that person's email.
 NAME, EMAIL, PHONE = PRIVATE_COLUMNS
 BETWEEN = "between"
 TOPICS = {
@@ -35,7 +36,7 @@ SAYS_FIRM = re.compile(r"\b(imon|organizacij|bendrov|company|organisation|office
 
 
 def topic_of(title: str) -> str:
-    """Return the key in `TOPICS` of what the column holds, or "" if it has nothing to do with people."""
+    """Return NAME, EMAIL, PHONE or BETWEEN for a column's title, or "" if the column has no contact details."""
     column = column_for_title(title)
     if column in ("email", "phone", BILLING_EMAIL):
         return BETWEEN
@@ -46,7 +47,7 @@ def topic_of(title: str) -> str:
 
 
 def is_about_officer(title: str) -> bool:
-    """Return whether the column has a detail of somebody such as the director."""
+    """Return whether the title names a job such as director or accountant, as „Vadovo el. paštas“ does."""
     return bool(topic_of(title) and column_for_title(title) != BILLING_EMAIL and OFFICER.search(normalise_title(title)))
 
 
@@ -63,14 +64,14 @@ def find_topics(titles: list[str], rows: Rows = ()) -> list[str]:
 
 def is_unclear_who_is_who(titles: list[str], rows: Rows = ()) -> bool:
     """Return whether a row has several people, emails or phones. Public and billing ones say whose they are."""
-    topics = find_topics(_with_private_details(titles, rows), rows)
+    topics = find_topics(_respell_as_private(titles, rows), rows)
     has_officers_detail = any(is_about_officer(title) and topic_of(title) in (EMAIL, PHONE) for title in titles)
     return has_officers_detail or any(topics.count(topic) > 1 for topic in PRIVATE_COLUMNS)
 
 
 def match_titles_and_people(titles: list[str], rows: Rows = ()) -> list[str | None]:
     """Return what `match_titles_to_fields` does, but None for each detail that may be another person's."""
-    titles = _with_private_details(titles, rows)
+    titles = _respell_as_private(titles, rows)
     columns = match_titles_to_fields(titles)
     if not is_unclear_who_is_who(titles, rows):
         return columns
@@ -123,8 +124,11 @@ def _find_details_after(name_index: int, topics: list[str]) -> range:
     return range(name_index + 1, end)
 
 
-def _with_private_details(titles: list[str], rows: Rows) -> list[str]:
-    """Respell "email" and "phone", which name the public fields, if they may well be a person's."""
+def _respell_as_private(titles: list[str], rows: Rows) -> list[str]:
+    """Capitalise the titles "email" and "phone" if the list has a person's column but no `contact_email`.
+
+    In lower case they are the names of the public fields. "Email" and "Phone" are read as the contact person's.
+    """
     if EMAIL not in titles and NAME in find_topics(titles, rows):
         return [title.capitalize() if title in ("email", "phone") else title for title in titles]
     return titles
