@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from django.conf import global_settings, settings
+from django.conf import Settings, settings
 from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.core import signing
 from django.core.mail.backends.smtp import EmailBackend
@@ -11,7 +11,6 @@ from django.urls import reverse
 from django.utils.module_loading import import_string
 
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.settings import PASSWORD_HASHERS
 from members.accounts import forms
 from tests.support import factories
 
@@ -126,9 +125,10 @@ def test_password_managers_find_the_fields_of_passwords():
 
 
 def test_passwords_are_stretched_as_djangos_release_has_it():
-    hasher = import_string(PASSWORD_HASHERS[0])
-    assert hasher.algorithm == import_string(global_settings.PASSWORD_HASHERS[0]).algorithm
-    assert hasher.iterations == PBKDF2PasswordHasher.iterations >= 600_000
+    # The tests' own settings name a quick hasher.
+    hasher = import_string(Settings("cluster_portal.settings").PASSWORD_HASHERS[0])
+    assert hasher is PBKDF2PasswordHasher
+    assert hasher.iterations >= 600_000
 
 
 def test_what_an_earlier_key_has_signed_is_read_until_the_key_is_taken_out(settings):
