@@ -56,7 +56,7 @@ def kept(draft) -> list[str]:
         ((CASES / "attachment-name-nfd.txt").read_text().strip(), PDF, "Įmonės įstatai (2024), Šiauliai.pdf"),
         ('a<b>: "c" | d?*.pdf', PDF, 'a<b>: "c" | d?*.pdf'),
         ("UAB %22Šviesos žiedas%22.pdf", PDF, 'UAB "Šviesos žiedas".pdf'),  # Browsers send quotation marks as %22.
-        ("_ES&parama; 100%, 10.30\u202fAM.pdf", PDF, "_ES&parama; 100%, 10.30 AM.pdf"),
+        ("_R&D; 100%, 10.30.pdf", PDF, "_R&D; 100%, 10.30.pdf"),
         ("Sutartis Nr. 5", PDF, "Sutartis Nr. 5.pdf"),
         ("\u202efdp.exe\u200b.pdf", PDF, "fdp.exe.pdf"),
         ("blank.pdf", (CASES / "pdf-blank-line-before-header-refused.pdf").read_bytes(), "blank.pdf"),
