@@ -6,7 +6,6 @@ import sys
 from argparse import ArgumentParser
 from pathlib import Path
 
-from cluster_portal.base.encoding import use_utf8
 from cluster_portal.local_services.environment import DEFAULT_PORT, read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
 from cluster_portal.local_services.portal import check_data_dir_and_port, run
@@ -49,7 +48,6 @@ def main(arguments: list[str]) -> None:
 
     A failure exits with a short message and status 1.
     """
-    use_utf8()
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     checking = commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
