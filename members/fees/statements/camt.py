@@ -10,8 +10,8 @@ import gc
 import json
 import re
 import sys
+from codecs import BOM_UTF8
 from collections.abc import Collection
-from contextlib import suppress
 from typing import TypedDict
 from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
@@ -31,8 +31,9 @@ COUNT_MAX = 100_000
 # Banks cut a long purpose into lines of one of these lengths, even in the middle of a word.
 FULL_LINES = (35, 140)
 # XML forbids these characters, but a bank may pass them on from a payer's text.
-FORBIDDEN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]|&#(?:0*(?:[12]?[0-9]|3[01])|x0*1?[0-9A-Fa-f]);")
-DECLARED_ENCODING = re.compile(rb"""encoding\s*=\s*["']((?:windows|iso)-[0-9-]+)["']""", re.IGNORECASE)
+FORBIDDEN = re.compile(rb"[\x00-\x08\x0b\x0c\x0e-\x1f]|\xef\xbf[\xbe\xbf]|&#(?:0*(?:[12]?\d|3[01])|x0*1?[\dA-Fa-f]);")
+# The file states a one-byte encoding, but has Lithuanian letters in UTF-8. The parser would garble them unnoticed.
+MISSTATED = re.compile(rb"<\?xml[^>]{1,50}encoding=.(?:windows|iso)-.*[\xc4\xc5][\x80-\xbf]", re.IGNORECASE | re.DOTALL)
 
 
 class CamtPart(TypedDict):
@@ -92,7 +93,7 @@ class CamtFile(TypedDict):
 
 def extract_statements(content: bytes, ibans: Collection[str]) -> CamtFile:
     """Return the file's sections and entries for these IBANs. Exit with an `EXIT_*` status if the file is refused."""
-    root = _parse_xml(_decode(content))
+    root = _parse_xml(content)
     sections = [
         (message, section)
         for tag, section_tag in SECTIONS.items()
@@ -146,21 +147,13 @@ def extract_statements(content: bytes, ibans: Collection[str]) -> CamtFile:
     return found
 
 
-def _decode(content: bytes) -> str:
-    """Return the file's text. The declared encoding comes second, because editors save in another without saying so."""
-    for encoding in ("utf-32-le", "utf-32-be", "utf-16-le", "utf-16-be"):
-        if content.startswith(("\ufeff".encode(encoding), "<".encode(encoding))):
-            return content.decode(encoding, "replace")
-    with suppress(UnicodeDecodeError):
-        return content.decode("utf-8")
-    if declared := DECLARED_ENCODING.search(content[:200]):
-        with suppress(LookupError):
-            return content.decode(declared[1].decode(), "replace")
-    return content.removeprefix("\ufeff".encode()).decode("windows-1257", "replace")
-
-
-def _parse_xml(text: str) -> Element:
-    """Return the root of the XML text. Its tags have no namespace, since that only names the version."""
+def _parse_xml(content: bytes) -> Element:
+    """Return the root of the XML file. Its tags have no namespace, since that only names the version."""
+    # In UTF-16, whose first character has a zero byte, the forbidden bytes are parts of ordinary letters.
+    if b"\0" not in content[:4]:
+        content = FORBIDDEN.sub(b" ", content).removeprefix(BOM_UTF8).lstrip()
+    if MISSTATED.match(content):
+        sys.exit(EXIT_DAMAGED)
     builder = TreeBuilder()
     depth = 0
 
@@ -184,9 +177,9 @@ def _parse_xml(text: str) -> Element:
     # The parser stops here before it has read any definition of an entity.
     parser.StartDoctypeDeclHandler = lambda *declaration: sys.exit(EXIT_DOCTYPE)
     try:
-        parser.Parse(FORBIDDEN.sub(" ", text).lstrip("\ufeff \t\r\n"), True)
-    except expat.ExpatError:
-        sys.exit(EXIT_DAMAGED if "BkToCstmr" in text else EXIT_NOT_CAMT)
+        parser.Parse(content, True)
+    except (expat.ExpatError, LookupError, ValueError):
+        sys.exit(EXIT_DAMAGED if b"BkToCstmr" in content.replace(b"\0", b"") else EXIT_NOT_CAMT)
     return builder.close()
 
 

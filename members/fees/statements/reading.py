@@ -52,7 +52,10 @@ REFUSALS = {
     camt.EXIT_TOO_MANY: gettext_lazy(
         "The file has too many entries. Download statements for shorter periods, and upload them one by one."
     ),
-    camt.EXIT_DAMAGED: gettext_lazy("The statement is damaged or incomplete. Download it from the bank again."),
+    camt.EXIT_DAMAGED: gettext_lazy(
+        "The statement is damaged or incomplete, or is not saved in the encoding that it states. Download it from the"
+        " bank again, and upload it unchanged."
+    ),
 }
 
 
