@@ -30,9 +30,9 @@ from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import glyphs
 from cluster_portal.reports.documents import fonts, pdf_branding
-from members.desk.steps import apply_step_by_kind
 from members.models import Member, Municipality, User
 from tests.support import factories
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("decision", "opened")]
 

@@ -12,10 +12,10 @@ from django.utils import timezone
 from pypdf import PdfReader
 
 from members.certificates import issue_certificate
-from members.desk.steps import apply_step_by_kind
 from members.models import Certificate, Member
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

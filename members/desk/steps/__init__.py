@@ -1,20 +1,16 @@
 """The membership steps: changing founder or coordinator status, suspending, ending and readmitting."""
 
-from datetime import date
-
 from cluster_portal.desk.steps import StepRefused
-from members.desk.steps.applying import apply_membership_step
 from members.desk.steps.base import MemberStep
 from members.desk.steps.departures import end_due_memberships
 from members.desk.steps.founders import AppointCoordinator, EndCoordination, MakeFounder, RevokeFounderStatus
 from members.desk.steps.status import EndOfMembership, EndOfSuspension, Readmission, Suspension
-from members.models import Member, User
+from members.models import Member
 
 __all__ = [
     "STEPS",
     "MemberStep",
     "StepRefused",
-    "apply_step_by_kind",
     "available_membership_steps",
     "end_due_memberships",
 ]
@@ -38,10 +34,3 @@ STEPS: dict[str, type[MemberStep]] = {
 def available_membership_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
     """Return the changes of membership, such as suspension, that are possible now, as (kind, form class) pairs."""
     return [(kind, step) for kind, step in STEPS.items() if not step.obstacle(member)]
-
-
-def apply_step_by_kind(
-    member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
-) -> None:
-    """Apply the change of membership `kind`, such as "suspend", without its form. See `apply_membership_step`."""
-    apply_membership_step(STEPS[kind], member, by=by, day=day, reason=reason, tells=tells)

@@ -18,7 +18,6 @@ from cluster_portal.mail import delivery, outbox
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.mistakes import EnteredByMistake
-from members.desk.steps import apply_step_by_kind
 from members.models import Member
 from members.people.changes import PeopleChange
 from members.people.entered import EnteredPerson
@@ -27,6 +26,7 @@ from tests.support import factories
 from tests.support.applications.questions import closed, emails, link_in, member_with_owner, opened, recipients
 from tests.support.clock import in_days
 from tests.support.members.privacy import ADDRESS, NAME, downloaded, named_in
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

@@ -22,12 +22,12 @@ from applications.workflow import balloting, voting
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import outbox
 from members.desk.merging import describe_merge_obstacles, merge_members
-from members.desk.steps import apply_step_by_kind
 from members.models import Member, MemberInvitation, User
 from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.applications.questions import closed, emails, member_with_owner, opened, pdf
 from tests.support.clock import in_days
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

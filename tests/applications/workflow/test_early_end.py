@@ -23,12 +23,12 @@ from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
-from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
 from tests.support.applications.ballots import cast_votes, status_of
 from tests.support.clock import stopped_clock
 from tests.support.markup import markup
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 

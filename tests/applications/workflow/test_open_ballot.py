@@ -14,10 +14,10 @@ from applications.workflow import admission, balloting, closing, voting
 from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
 from tests.support.applications.verbs import arguments, record, steps
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 

@@ -13,10 +13,10 @@ from pypdf import PdfReader
 from applications.workflow import voting
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
-from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, MembershipStep
 from news.models import Post
 from tests.support import factories
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.reports import numbers
 
 pytestmark = pytest.mark.django_db

@@ -12,11 +12,11 @@ from cluster_portal.reports.documents import render_report_pdf
 from cluster_portal.reports.permissions import first_recorded_day
 from members.desk import reports
 from members.desk.list_report import list_of_members
-from members.desk.steps import apply_step_by_kind
 from members.models import Member
 from tests.support import factories, pdf
 from tests.support.markup import markup
 from tests.support.members.register import remove
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 URL = "/admin/reports/members/"

@@ -13,11 +13,11 @@ from lxml import html
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import Content, MailFile, OutgoingMail, Subscription
 from members.desk.merging import merge_members
-from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, Member, Representative, User
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 TYPED = {

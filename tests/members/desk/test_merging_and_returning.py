@@ -10,7 +10,6 @@ from members.certificates import issue_certificate
 from members.desk.merging import Merge, describe_merge_obstacles, describe_moved_rows, merge_members
 from members.desk.renaming import Rename
 from members.desk.reports import chapter
-from members.desk.steps import apply_step_by_kind
 from members.desk.steps.status import Readmission
 from members.figures import reports
 from members.figures.disclosure import published_totals
@@ -23,6 +22,7 @@ from news.models import Registration
 from news.tasks import posts_to_mail
 from tests.support import factories
 from tests.support.figures.factories import YEAR, answer
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import represent
 
 pytestmark = pytest.mark.django_db

@@ -14,7 +14,6 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
 from members.certificates import issue_certificate
 from members.desk.merging import merge_members
-from members.desk.steps import apply_step_by_kind
 from members.mail.mailings import create_draft_mailing
 from members.models import (
     Departure,
@@ -31,6 +30,7 @@ from news.models import CallAnswer, Post, Registration
 from tests.support import factories
 from tests.support.members.import_export import load
 from tests.support.members.register import remove, step_of
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 CODE = "301844044"

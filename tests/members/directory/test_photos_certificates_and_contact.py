@@ -12,7 +12,6 @@ from django.urls import reverse
 
 from cluster_portal.base.uploads.photos import small_copy_name
 from cluster_portal.operations.backup.files import referenced_file_paths
-from members.desk.steps import apply_step_by_kind
 from members.directory.gallery import arrange_photos_in_rows
 from members.models import Member, MemberPhoto, Representative
 from members.privacy import erasure
@@ -20,6 +19,7 @@ from tests.support import factories
 from tests.support.markup import markup
 from tests.support.members.privacy import downloaded
 from tests.support.members.register import merged, remove
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 SIZES = {"L": "1440x960", "P": "960x1440", "S": "900x900", "W": "1440x400"}

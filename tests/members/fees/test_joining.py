@@ -9,12 +9,12 @@ from django.utils import timezone
 
 from applications.workflow.admission import admit
 from cluster_portal.desk.models import Task
-from members.desk.steps import apply_step_by_kind
 from members.fees.joining import ENTRY_FEE_CHARGED_WITHIN, FirstFees
 from members.models import Fee, FeeClass, Member
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

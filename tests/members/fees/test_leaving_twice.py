@@ -5,11 +5,11 @@ from decimal import Decimal
 
 import pytest
 
-from members.desk.steps import apply_step_by_kind
 from members.fees import ledger
 from members.fees.access import amount_on_leaving
 from tests.support import factories
 from tests.support.fees import factories as fee_factories
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

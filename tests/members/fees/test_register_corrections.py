@@ -9,13 +9,13 @@ from django.utils import timezone
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
-from members.desk.steps import apply_step_by_kind
 from members.fees import ledger, notices
 from members.models import Billing, Fee, FeeClass, Member, Payment
 from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db

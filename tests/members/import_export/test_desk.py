@@ -15,7 +15,6 @@ from openpyxl import Workbook, load_workbook
 
 from cluster_portal.mail.outbox import Recipient
 from members.desk.merging import Merge
-from members.desk.steps import apply_step_by_kind
 from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.reading import read_table
 from members.models import Area, Member, MemberInvitation, Municipality, Representative, Transfer, Upload, User
@@ -26,6 +25,7 @@ from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
 from tests.support.members.import_export import PAGE, cells_to_check, choose, differences, download, press
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

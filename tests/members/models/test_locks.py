@@ -9,9 +9,9 @@ from django.test import Client
 from django.urls import reverse
 
 from cluster_portal.base.database import lock_table
-from members.desk.steps import apply_step_by_kind
 from members.models import Member, Representative, Tag
 from tests.support import factories
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db(transaction=True)

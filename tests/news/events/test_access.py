@@ -11,7 +11,7 @@ from django.utils import timezone
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
-from members.desk.steps import apply_step_by_kind, end_due_memberships
+from members.desk.steps import end_due_memberships
 from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
 from members.people.access import describe_person_removal
 from members.people.invitations import save_and_send_invitation
@@ -26,6 +26,7 @@ from news.models import Post, Registration
 from news.tasks import free_places_left_over
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import link, logged_in
 from tests.support.news.registrations import mails, register, statuses, subjects

@@ -9,12 +9,13 @@ from django.utils import timezone
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
-from members.desk.steps import apply_step_by_kind, end_due_memberships
+from members.desk.steps import end_due_memberships
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access
 from members.people.roles import set_roles
 from news.models import Picture, Post, Proposal
 from tests.support import factories
+from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import represent
 from tests.support.news.answers import logged_in
 from tests.support.news.proposals.authorship import write

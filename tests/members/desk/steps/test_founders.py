@@ -13,7 +13,7 @@ from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
+from members.desk.steps import STEPS, StepRefused
 from members.desk.steps.base import NO_ADDRESS
 from members.models import Member, User
 from members.people.represented import members_represented_by
@@ -23,6 +23,7 @@ from members.tasks import tell_of_voters
 from tests.support import factories
 from tests.support.desk_pages import overview_url
 from tests.support.markup import markup
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 

@@ -8,10 +8,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import StepRefused, apply_step_by_kind
+from members.desk.steps import StepRefused
 from members.models import Member, MembershipStep, Representative
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.steps import apply_step_by_kind
 
 pytestmark = pytest.mark.django_db
 
