@@ -2,8 +2,7 @@
 
 import re
 
-from django.db import connection, transaction
-from django.db.migrations.executor import MigrationExecutor
+from django.db import transaction
 from django.db.models import Prefetch
 from django.utils import timezone
 
@@ -15,23 +14,21 @@ from members.fees.mail.lookups import NOTHING_LEFT, NOTICE
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 
-def update_after_migrating(**details: object) -> None:
-    """Give a fully migrated portal's emails their roles and facts, and update `Fee.paid`. No balance changes.
+def convert_old_rows() -> None:
+    """Give the emails their roles and facts, and update `Fee.paid`, if a release before 1.4.0 has left any without.
 
-    Version 1.2.0 covered fees in another order.
+    Version 1.2.0 covered fees in another order. No balance changes.
     """
-    tables = connection.introspection.table_names()
-    if Fee._meta.db_table not in tables or not (Fee.objects.exists() or OutgoingMail.objects.exists()):
-        return
-    executor = MigrationExecutor(connection)
-    if executor.migration_plan(executor.loader.graph.leaf_nodes()):
+    without_roles = OutgoingMail.objects.filter(roles__isnull=True)
+    if not without_roles.exists():
         return
     with transaction.atomic():
         ledger.lock_ledger()
-        for mail in OutgoingMail.objects.filter(topic__startswith="fee:", roles__isnull=True):
+        for mail in without_roles.filter(topic__startswith="fee:"):
             _label_fee_email(mail)
-        for mail in OutgoingMail.objects.unsent().filter(roles__isnull=True):
+        for mail in without_roles.unsent():
             _label_unsent_email(mail)
+        without_roles.update(roles=[])
         ledger.settle(set(Fee.objects.values_list("member", flat=True)))
 
 

@@ -9,7 +9,6 @@ import pghistory
 import pghistory.models
 from django.apps import apps
 from django.db import connection, transaction
-from django.db.migrations.executor import MigrationExecutor
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
@@ -46,12 +45,9 @@ def add_new_default_terms() -> int:
     return load_vocabulary(DEFAULT_FILE)
 
 
-def extend_after_migrating(**details: object) -> None:
-    """Extend the vocabulary of a fully migrated portal with members. A new portal gets it with its cluster file."""
-    if Member._meta.db_table not in connection.introspection.table_names() or not Member.objects.exists():
-        return
-    executor = MigrationExecutor(connection)
-    if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
+def extend_after_migrating() -> None:
+    """Extend the vocabulary of a portal with members. A new portal gets it with its cluster file."""
+    if Member.objects.exists():
         add_new_default_terms()
 
 

@@ -4,7 +4,6 @@ from datetime import UTC, date, datetime
 from decimal import Decimal
 
 import pytest
-from django.core.management.sql import emit_post_migrate_signal
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
@@ -34,6 +33,7 @@ from members.models import (
     Representative,
     YearlyFigures,
 )
+from members.upgrading import convert_old_rows
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -552,8 +552,9 @@ def test_an_amount_that_changed_on_hold_gets_its_notice_when_the_hold_ends(desk,
 
 
 def upgrade():
+    OutgoingMail.objects.update(roles=None)
     with translation.override(None):
-        emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+        convert_old_rows()
 
 
 def test_waiving_after_the_upgrade_invents_no_overpayment(desk, member):

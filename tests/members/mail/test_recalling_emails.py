@@ -3,7 +3,6 @@
 from datetime import date, timedelta
 
 import pytest
-from django.core.management.sql import emit_post_migrate_signal
 from django.db import OperationalError
 from django.db.models import F
 from django.utils import timezone
@@ -25,6 +24,7 @@ from members.people import emails, invitations
 from members.people.roles import set_roles
 from members.people.voters import create_voter
 from members.privacy.erasure import anonymise
+from members.upgrading import convert_old_rows
 from news.events.emails import notify_event_cancelled
 from news.mail.audiences import all_members_audience
 from news.mail.emails import cancel_unsent_to_non_members, send_post
@@ -172,7 +172,7 @@ def make_post_private():
 def upgrade():
     """Store the emails as version 1.3.0 did, and migrate."""
     OutgoingMail.objects.update(roles=None)
-    emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+    convert_old_rows()
 
 
 CHANGES = {

@@ -4,7 +4,6 @@ from datetime import timedelta
 from decimal import Decimal
 
 import pytest
-from django.core.management.sql import emit_post_migrate_signal
 from django.urls import reverse
 from django.utils import timezone
 
@@ -16,6 +15,7 @@ from members.fees.access import notify_of_remaining_debt
 from members.fees.desk.rows import load_fee_rows
 from members.fees.reminders import fees_not_reminded_lately, send_reminders
 from members.models import Billing, Departure, Fee, FeeSettings, Member, MembershipStep, Payment, PaymentNotice
+from members.upgrading import convert_old_rows
 from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
@@ -81,7 +81,7 @@ def upgrade():
         labels = "".join(f"fee:{stated['pk']} " for stated in mail.facts["fees"])
         OutgoingMail.objects.filter(pk=mail.pk).update(roles=None, facts=None, occasion=f"{labels}0a1b")
     for _time in range(2):
-        emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+        convert_old_rows()
 
 
 STEPS = {
