@@ -9,7 +9,6 @@ from django.utils import timezone
 
 from news import pictures
 from news.calls.reminders import remind_staff_of_closing_calls
-from news.events import access
 from news.events.reminders import send_event_reminders
 from news.kinds import NewsKind, registered_kinds
 from news.mail import audiences, confirmations, emails
@@ -96,16 +95,6 @@ def mail_new_posts() -> int:
 def remind_of_events() -> None:
     """Email a reminder to the people who have a place at tomorrow's events."""
     send_event_reminders()
-
-
-@shared_task
-def free_places_left_over() -> None:
-    """Cancel the leftover registrations of people who have lost member access, at coming events without guests.
-
-    The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
-    ended by an earlier version of the portal or directly in the database.
-    """
-    access.cancel_leftover_registrations()
 
 
 @shared_task

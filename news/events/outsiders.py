@@ -1,7 +1,7 @@
 """Finding people who have lost access but are still registered for an event that admits no guests.
 
-`access.py` cancels such registrations when a person loses access. Data of version 1.1.0 can still contain them, so
-code that gives a place or shows the link to join checks here as well.
+`access.py` cancels their registrations only for coming events. Those for an event that has started stay on record, so
+code that emails the participants or opens the event's page to them checks here.
 """
 
 from django.db.models import Q

@@ -19,11 +19,11 @@ from members.people.roles import set_roles
 from members.permissions import lock_and_check_is_voter
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
-from news.events import emails, registering
+from news.events import registering
 from news.mail.audiences import all_members_audience
 from news.mail.emails import send_post
 from news.models import Post, Registration
-from news.tasks import free_places_left_over
+from news.upgrading import convert_old_rows
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.members.steps import apply_step_by_kind
@@ -253,7 +253,7 @@ def test_the_members_page_at_the_desk_says_beforehand_which_places_a_removal_fre
 def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):
     set_roles(alfa, ona(), [], ona())
     registering.add_by_hand(meeting, Registration(name="Ona", member=alfa, email="ona@example.org", language="lt"))
-    free_places_left_over()
+    convert_old_rows()
     assert (statuses(meeting), was_sent_the_link("ona")) == ({"Ona": "coming"}, True)
 
 
@@ -284,30 +284,49 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
-@pytest.mark.parametrize("how", ["ended", "removed"])
-def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor_the_link(how, alfa, beta, meeting):
-    represent(beta, "cezaris")
-    [first] = register(meeting, "benas")
-    register(meeting, "ona")
-    register(meeting, "cezaris")
+def lose_access(how, alfa):
     if how == "ended":
-        Member.objects.filter(pk=alfa.pk).update(status="former")
+        apply_step_by_kind(alfa, "end", reason="Išeina")
     else:
-        ona().representations.all().delete()
-    registering.cancel(meeting, first.pk)
-    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "waiting", "Cezaris": "coming"}
+        set_roles(alfa, ona(), [], ona())
 
-    Post.objects.update(places=2)
-    meeting.registrations.filter(name="Ona").update(status="coming")
-    emails.email_reminder(meeting, {"ona@example.org"})
-    assert not was_sent_the_link("ona")
-    assert JOIN in Client().get(link(meeting, "cezaris"), follow=True).content.decode()
+
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_who_loses_access_after_the_start_stays_on_record_without_the_link(how, alfa, beta):
+    meeting = factories.event(admits_guests=False, online_url=JOIN)
+    register(meeting, "ona")
+    register(meeting, "benas")
+    Post.objects.update(starts_at=timezone.now() - timedelta(minutes=5))
+    lose_access(how, alfa)
+    assert statuses(meeting) == {"Ona": "coming", "Benas": "coming"}
+    assert JOIN in Client().get(link(meeting, "benas"), follow=True).content.decode()
     assert JOIN not in Client().get(link(meeting, "ona"), follow=True).content.decode()
     Post.objects.update(members_only=True, status="members")
     assert Client().get(link(meeting, "ona"), follow=True).status_code == 410
 
-    free_places_left_over()
-    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "cancelled", "Cezaris": "coming"}
+
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_closing_an_event_to_guests_frees_the_places_of_those_who_have_lost_access(how, alfa, beta, desk):
+    meeting = factories.event(places=1)
+    register(meeting, "ona")
+    register(meeting, "benas")
+    lose_access(how, alfa)
+    assert statuses(meeting) == {"Ona": "coming", "Benas": "waiting"}
+    save_at_desk(desk, reverse("admin:news_post_change", args=[meeting.pk]), admits_guests=None)
+    assert statuses(meeting) == {"Ona": "cancelled", "Benas": "coming"}
+
+
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_an_upgrade_frees_the_places_that_version_1_1_0_left_to_outsiders(how, alfa, beta, meeting):
+    register(meeting, "ona")
+    register(meeting, "benas")
+    if how == "ended":
+        Member.objects.filter(pk=alfa.pk).update(status="former")
+    else:
+        ona().representations.all().delete()
+    call_command("migrate", verbosity=0)
+    assert statuses(meeting) == {"Ona": "cancelled", "Benas": "coming"}
+    assert not was_sent_the_link("ona")
 
 
 @pytest.mark.parametrize("is_closed_early", [False, True])
