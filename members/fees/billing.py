@@ -50,10 +50,6 @@ class BillingEmails(AddressedTable[Billing]):
         """Leave out members in which the user has no role."""
         return self.rows_at(address).filter(member__in=user.representations.values("member"))
 
-    def own_rows_on_undo(self, user: User, address: str) -> QuerySet[Billing]:
-        """Include members without the user, because versions before 1.3.0 moved those too and stored no record."""
-        return self.rows_at(address).exclude(member__contact_email__iexact=address)
-
 
 def describe_billing_email_clearing(loss: AccessLoss) -> list[str]:
     billing = billing_details_of(loss.member)

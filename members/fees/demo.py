@@ -17,6 +17,7 @@ from cluster_portal.identity.issuer import current_issuer
 from members.fees import ledger
 from members.fees.classes import EXAMPLE_ENTRY_FEE
 from members.fees.statements.keys import first_occurrence_key
+from members.fees.statements.periods import AccountPeriod, midnight, store_periods
 from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import BankEntry, Billing, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
 
@@ -68,8 +69,9 @@ def create_example_fees(members: Mapping[str, Member], coordinator: User) -> Non
         payee="Asociacija „Klasteris“ (pavyzdys)",
         iban=IBAN,
         entry_fee=EXAMPLE_ENTRY_FEE,
-        statement_until=today - timedelta(days=SAMPLE_DAYS + 1),
     )
+    start = midnight(date(today.year - 2, 1, 1))
+    store_periods([AccountPeriod(IBAN, start, midnight(today - timedelta(days=SAMPLE_DAYS)))])
     FeeClass.objects.bulk_create(
         FeeClass(name_lt=name_lt, name_en=name_en, from_employees=employees, amount=Decimal(amount))
         for name_lt, name_en, employees, amount in CLASSES

@@ -36,11 +36,8 @@ class Mailing(models.Model):
         models.CharField(max_length=20), verbose_name=_("to whom"), default=list, db_default=[], blank=True
     )
     members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members"))
-    # These are the `members` of which nobody was sent the email. Older releases do not know of this relation, so it
-    # has no constraint.
-    missed_members = models.ManyToManyField(
-        "members.Member", related_name="+", db_constraint=False, verbose_name=_("members left out")
-    )
+    # These are the `members` of which nobody was sent the email.
+    missed_members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members left out"))
     roles = ArrayField(
         models.CharField(max_length=8, choices=Representative.Role),
         verbose_name=_("to which representatives"),
@@ -54,8 +51,7 @@ class Mailing(models.Model):
         _("whoever reads the other language"), max_length=10, choices=Untranslated, blank=True
     )
     duty = LineField(_("why nobody can refuse it"), max_length=200, blank=True)
-    # Older releases delete drafts without knowing of this relation, which a constraint would prevent.
-    files = models.ManyToManyField(MailFile, related_name="mailings", db_constraint=False, verbose_name=_("files"))
+    files = models.ManyToManyField(MailFile, related_name="mailings", verbose_name=_("files"))
     author = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("author"))
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     sent_at = models.DateTimeField(_("sent at"), null=True, editable=False)

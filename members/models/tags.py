@@ -301,8 +301,7 @@ class TagName(models.Model):
 class TagCoverage(models.Model):
     """What an offer of one tag covers, and the words that find it. Only triggers write the rows."""
 
-    # There is no constraint, because the previous release deletes tags without knowing of this table.
-    tag = models.OneToOneField(Tag, models.DO_NOTHING, primary_key=True, db_constraint=False, related_name="+")
+    tag = models.OneToOneField(Tag, models.DO_NOTHING, primary_key=True, related_name="+")
     # The primary keys of the covered tags, including this one.
     covers = ArrayField(models.BigIntegerField())
     # The words of the tag and of the terms that it names. They rank above the rest of `all_words`.

@@ -24,6 +24,7 @@ from django.db import models, transaction
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.moving_choices import SavedChoice, merge_choices, restore_choices, saved_choices
@@ -51,7 +52,7 @@ class MoveRecord(TypedDict):
     # The rows by their model's label, and each address's choices of emails before the move.
     rows: dict[str, RecordedRows]
     choices: dict[str, list[SavedChoice]]
-    # The answer to whether colleagues still read the old address, or None. Records of version 1.3 lack it.
+    # The answer to whether colleagues still read the old address, or None.
     is_shared: bool | None
 
 
@@ -60,7 +61,7 @@ class AddressedTable(Generic[Row]):
 
     model: type[Row]
     address_field = "email"
-    # Whether a row gives its address access. Versions before 1.3.0 moved no such rows.
+    # Whether a row gives its address access.
     gives_access = False
 
     def rows_at(self, address: str) -> QuerySet[Row]:
@@ -74,10 +75,6 @@ class AddressedTable(Generic[Row]):
     def own_rows(self, user: User, address: str) -> Collection[Row]:
         """Return the rows at this address that may follow the user."""
         raise NotImplementedError
-
-    def own_rows_on_undo(self, user: User, address: str) -> Collection[Row]:
-        """Return the rows at this address that an undo takes along if they were added after the move."""
-        return self.own_rows(user, address)
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Give the new address to those of the rows that still have the old one."""
@@ -143,48 +140,37 @@ def move_data_to_new_address(user: User, old: str, new: str, *, is_shared: bool 
 def move_data_back(user: User, change: AccountChange) -> None:
     """Reverse the user's moves since this change, the latest first. The user must still have the latest address."""
     address = user.email
-    next_move = None
-    since = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
-    for move in since.order_by("-changed_at", "-pk"):
-        # Other changes, such as that of a password, record the address that the account kept.
-        if move.old_address == address:
-            continue
+    next_record = None
+    # Other changes, such as that of a password, have no record.
+    moves = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None).exclude(move_record=None)
+    for move in moves.order_by("-changed_at", "-pk"):
+        record = require_not_none(move.move_record)
         for table in TABLES:
-            table.move_back(user, _recorded_rows(move, table)["moved"], address, move.old_address)
+            table.move_back(user, _recorded_rows(record, table)["moved"], address, move.old_address)
             if address != change.old_address:
-                table.move_back(user, _added_rows(table, address, move, next_move), address, change.old_address)
-        _move_choices_back(move, address)
+                added = _added_rows(table, user, address, record, next_record)
+                table.move_back(user, added, address, change.old_address)
+        for chooser, choices in record["choices"].items():
+            restore_choices(chooser, choices, move.changed_at)
         address = move.old_address
-        next_move = move
+        next_record = record
 
 
-def _recorded_rows(move: AccountChange, table: AddressedTable) -> RecordedRows:
-    """Return what the move recorded about the table. Versions before 1.3.0 stored no record."""
-    tables = move.move_record["rows"] if move.move_record else {}
-    return tables.get(table.model._meta.label, RecordedRows(moved=[], left=[], found=[]))
+def _recorded_rows(record: MoveRecord, table: AddressedTable) -> RecordedRows:
+    return record["rows"].get(table.model._meta.label, RecordedRows(moved=[], left=[], found=[]))
 
 
-def _added_rows(table: AddressedTable, address: str, move: AccountChange, next_move: AccountChange | None) -> set[int]:
-    """Return the primary keys of the user's rows that were added at the address to which this move led."""
-    if move.move_record is None and table.gives_access:
-        return set()
-    added = {row.pk for row in table.own_rows_on_undo(move.user, address)}
+def _added_rows(
+    table: AddressedTable, user: User, address: str, record: MoveRecord, next_record: MoveRecord | None
+) -> set[int]:
+    """Return the primary keys of the user's rows that were added at the address to which the recorded move led."""
+    added = {row.pk for row in table.own_rows(user, address)}
     # What came to a mailbox after the account had left it is somebody else's. Access is taken back all the same,
     # because an admission copies the contact address that an intruder has left in an application.
-    if next_move and not table.gives_access:
-        on_leaving = _recorded_rows(next_move, table)
+    if next_record and not table.gives_access:
+        on_leaving = _recorded_rows(next_record, table)
         added &= {*on_leaving["moved"], *on_leaving["left"]}
-    return added.difference(_recorded_rows(move, table)["found"])
-
-
-def _move_choices_back(move: AccountChange, new: str) -> None:
-    if move.move_record:
-        for address, choices in move.move_record["choices"].items():
-            restore_choices(address, choices, move.changed_at)
-    elif organisations_at(move.user, new):
-        merge_choices(move.old_address, saved_choices(new))
-    else:
-        Subscription.objects.move(new, move.old_address)
+    return added.difference(_recorded_rows(record, table)["found"])
 
 
 def erase_recorded_choices(address: str) -> int:

@@ -32,8 +32,7 @@ class CallAnswer(models.Model):
     name = LineField(_("first and last name"), max_length=320, blank=True)
     email = AddressField(_("email address"), blank=True)  # Stored in lower case.
     # The account that last wrote the answer, if it was logged in.
-    # It has no constraint, so that the previous version can still delete an account.
-    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, db_constraint=False, related_name="+")
+    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     text = LongTextField(_("answer"), blank=True)
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)

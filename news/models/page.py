@@ -1,6 +1,5 @@
 """The fields that a post has as a page of the website, such as "Projects" or "Contacts"."""
 
-import pgtrigger
 from django.db import models
 from django.db.models import CheckConstraint, Q
 from django.utils.translation import gettext_lazy as _
@@ -38,18 +37,4 @@ class PageDetails(models.Model):
         abstract = True
         constraints = [
             CheckConstraint(condition=Q(is_page=False) | Q(is_event=False, is_call=False), name="page_is_only_a_page")
-        ]
-        triggers = [
-            # Earlier versions take a page for news. Without recipients they never email it, even if they publish it.
-            pgtrigger.Trigger(
-                name="page_has_no_recipients",
-                when=pgtrigger.Before,
-                operation=pgtrigger.Insert | pgtrigger.Update,
-                condition=pgtrigger.Q(new__is_page=True),
-                func="""
-                    NEW.is_mailed := false;
-                    NEW.to_members_by_id := NULL;
-                    RETURN NEW;
-                """,
-            )
         ]

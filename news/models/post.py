@@ -134,7 +134,7 @@ class Post(EventDetails, CallDetails, PageDetails):
             *CallDetails.Meta.constraints,
             *PageDetails.Meta.constraints,
         ]
-        triggers = [*CallDetails.Meta.triggers, *PageDetails.Meta.triggers]
+        triggers = CallDetails.Meta.triggers
 
     def __str__(self) -> str:
         """Return the title in the current language."""

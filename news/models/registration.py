@@ -56,8 +56,7 @@ class Registration(models.Model):
     # Stored in lower case. It is optional because the coordinator may register somebody without knowing it.
     email = AddressField(_("email address"), blank=True)
     # The account that made the registration, if it was logged in.
-    # It has no constraint, so that the previous version can still delete an account.
-    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, db_constraint=False, related_name="+")
+    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES)
     member = models.ForeignKey(
         Member, models.SET_NULL, null=True, blank=True, related_name="registrations", verbose_name=_("member")

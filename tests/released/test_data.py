@@ -199,13 +199,14 @@ DERIVED = [
     "as_need",
     "english_terms",
 ]
-# This lists the functions, columns, indexes and triggers in a form that a dump and a restore do not change. The tests
-# have their own `make_seal`.
+# This lists the functions, columns, foreign keys, indexes and triggers in a form that a dump and a restore do not
+# change. The tests have their own `make_seal`.
 SCHEMA = """
     SELECT pg_get_functiondef(oid) FROM pg_proc
         WHERE pronamespace = 'public'::regnamespace AND prokind = 'f' AND proname <> 'make_seal'
     UNION SELECT concat_ws(' ', table_name, column_name, udt_name, character_maximum_length, is_nullable)
         FROM information_schema.columns WHERE table_schema = 'public'
+    UNION SELECT conname FROM pg_constraint WHERE contype = 'f'
     UNION SELECT indexname FROM pg_indexes WHERE schemaname = 'public'
     UNION SELECT tgrelid::regclass || ' ' || tgname FROM pg_trigger WHERE NOT tgisinternal
 """
@@ -288,6 +289,19 @@ def _expect_later_calendar_versions(before: list[dict], now: list[dict]) -> None
         if "sequence" in post:
             assert versions[post["id"]] > post["sequence"]
             post["sequence"] = versions[post["id"]]
+
+
+def _expect_conversions(before: dict[str, list[dict]]) -> None:
+    """Make those changes to the archive's rows that `test_conversions.py` tests."""
+    before["members_upload"] = [upload for upload in before["members_upload"] if upload["state"] == "imported"]
+    for cluster in before["identity_identity"]:
+        cluster["admitting_body"] = cluster.get("admitting_body") or "founders"
+    for content in before["mail_content"]:
+        for part in ("text", "html"):
+            content[part] = re.sub(r"(?<=/patvirtinti-duomenis/)[\w:-]+", "***", content[part])
+    for mail in before["mail_outgoingmail"]:
+        if mail.get("roles") is None:
+            mail["roles"] = OutgoingMail.objects.get(pk=mail["id"]).roles
 
 
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
@@ -411,7 +425,7 @@ def _check_what_came_with_1_2_0() -> None:
 
 
 @pytest.mark.parametrize("released", ARCHIVES, ids=lambda path: path.name)
-def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tmp_path, monkeypatch):
+def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tmp_path, monkeypatch, settings):
     version = released.name.removesuffix(".tar.xz")
     archive, before, load = tmp_path / "released.tar", {}, restoring.load_database_dump
     archive.write_bytes(lzma.decompress(released.read_bytes()))
@@ -428,6 +442,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
     monkeypatch.setattr(restoring, "load_database_dump", load_and_look)
     # The desk offers only the reports of recent years, and the archives' years stay the same.
     monkeypatch.setattr("cluster_portal.reports.permissions.YEARS", 100)
+    # A backup says which body admits members, whatever this server would begin with.
+    settings.ADMITTING_BODY = "board"
     with django_db_blocker.unblock():
         new_schema = schema()
         with restorable(tmp_path, archive) as _portal:
@@ -437,6 +453,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             del before["operations_heartbeat"], before["public_mark"]
             if version in BEFORE_FEES:
                 _expect_fees_area(before["members_user"])
+            _expect_conversions(before)
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}

@@ -12,6 +12,6 @@ def test_the_first_file_of_a_trial_still_loads(bare, superuser, client):
     call_command("load_trial", ROOT / "tests/released/1.7.0.portal")
     # A table that was added since must be named here.
     assert [model for model in MOVING if not model.objects.exists()] == []
-    assert Identity.objects.get().body == "board"
+    assert Identity.objects.get().admitting_body == "board"
     assert Member.objects.exclude(logo="").count() == 28
     assert "Protokolas" in client.get("/naujienos/paroda/").text

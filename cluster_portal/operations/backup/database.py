@@ -46,7 +46,7 @@ def cluster_name() -> str:
 
 
 def admitting_body_from_setting() -> str:
-    """Return the ADMITTING_BODY on which the data relies, or "" if the cluster has chosen its body itself."""
+    """Return the ADMITTING_BODY on which the data relies, or "" if the database names the body."""
     # A backup is also made before an upgrade, when the column may not exist yet.
     if "identity.0006_admitting_body" in applied_migrations() and Identity.objects.exclude(admitting_body="").exists():
         return ""

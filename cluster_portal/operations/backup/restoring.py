@@ -24,6 +24,7 @@ from cluster_portal import __version__
 from cluster_portal.base.database import override_connection_settings
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.restored import mark_database_as_restored
+from cluster_portal.identity.models import Identity
 from cluster_portal.operations.backup import database, skipping
 from cluster_portal.operations.backup.archive import (
     DUMP,
@@ -90,6 +91,8 @@ def restore(
                     load_database_dump(archive, manifest)
                 report("Bringing it to this version …")
                 call_command("migrate", verbosity=0)
+                if manifest.admitting_body:
+                    Identity.objects.update(admitting_body=manifest.admitting_body)
                 # The restored heartbeats are as old as the backup and would raise a false alarm. Running processes
                 # renew theirs within half a minute.
                 Heartbeat.objects.update(seen_at=Now())
@@ -123,8 +126,8 @@ def restore(
 def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
     """Raise CommandError if the backup that `manifest` describes must not be restored here.
 
-    That is so if it comes from a newer version of the portal or of PostgreSQL, or has another admitting body. It is
-    also so if the database already contains a portal and `replace` is false.
+    That is so if it comes from a newer version of the portal or of PostgreSQL. It is also so if the database already
+    contains a portal and `replace` is false.
     """
     if unknown := set(manifest.migrations) - database.known_migrations():
         raise CommandError(
@@ -135,12 +138,6 @@ def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
         raise CommandError(
             f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore"
             " it on a newer one."
-        )
-    if manifest.admitting_body and manifest.admitting_body != settings.ADMITTING_BODY:
-        raise CommandError(
-            f"The backup’s admitting body is “{manifest.admitting_body}”, and this portal’s is"
-            f" “{settings.ADMITTING_BODY}”: set ADMITTING_BODY={manifest.admitting_body} in its configuration, restart"
-            " it, and restore again. You can change the setting afterwards."
         )
     if replace:
         # The current tables are not queried in this case, because they may belong to another version.

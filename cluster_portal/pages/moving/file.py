@@ -61,9 +61,6 @@ def open_temporary_file() -> IO[bytes]:
 def write_file(records: list[Model], target: IO[bytes]) -> None:
     rows = []
     for record in records:
-        if isinstance(record, Identity):
-            # The server's setting may name another body than the trial's.
-            record.admitting_body = record.body
         rows += serializers.serialize("python", [record], fields=moving_fields(type(record)))
     contents = {"version": __version__, "site_url": settings.SITE_URL, "rows": rows}
     with ZipFile(target, "w", ZIP_DEFLATED) as archive:

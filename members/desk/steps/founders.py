@@ -76,7 +76,7 @@ class RevokeFounderStatus(FounderStatusStep):
     def obstacle(cls, member: Member) -> str:
         if not member.is_founder:
             return _("Nothing was changed: the member is not a founder.")
-        if member.is_coordinator and identity().body == FOUNDERS:
+        if member.is_coordinator and identity().admitting_body == FOUNDERS:
             return _("The coordinator must be a founder: appoint another coordinator first.")
         return ""
 
@@ -160,7 +160,7 @@ class AppointCoordinator(MemberStep):
     def obstacle(cls, member: Member) -> str:
         if member.is_coordinator:
             return _("Nothing was changed: the member coordinates the cluster already.")
-        if identity().body == FOUNDERS and not member.is_active_founder:
+        if identity().admitting_body == FOUNDERS and not member.is_active_founder:
             return _("Only an active founder can coordinate the cluster.")
         if member.status != Status.ACTIVE:
             return _("Only an active member can coordinate the cluster.")

@@ -112,7 +112,7 @@ class StatusStep(MemberStep):
         if cls.status == Status.FORMER:
             if member.public_contact:
                 sentences.append(_("The name of its public contact person is erased for good."))
-            if member.is_founder and identity().body != FOUNDERS:
+            if member.is_founder and identity().admitting_body != FOUNDERS:
                 sentences.append(_("A readmission will not give it its seat back."))
             if member.photos.exists():
                 message = _("Its photographs are deleted after %(days)d days, unless it returns before then.")

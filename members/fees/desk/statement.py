@@ -93,7 +93,7 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
             return redirect("admin:fees-statement")
         return _handle_review_submission(fee_admin, request, statement)
     unanswered = list(UnansweredEntry.objects.without_mistakes_or_duplicates().select_related("member"))
-    gap_days = [timezone.localdate(gap.start) for gap in find_gaps(fee_settings)]
+    gap_days = [timezone.localdate(gap.start) for gap in find_gaps()]
     unread_from = fee_settings.statement_until or days_of_oldest_unpaid_notices().get(fee_settings.iban)
     needed_days = [unread_from, *gap_days, *(entry.day for entry in unanswered)]
     return fee_admin.show(

@@ -128,7 +128,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         earlier_rows=_load_table_rows(earlier),
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
-        may_lack_payments=has_questions or bool(find_gaps(fee_settings)),
+        may_lack_payments=has_questions or bool(find_gaps()),
         awaits_money=any(fee.left for fee in states),
         can_remind=can_remind,
         **counts,

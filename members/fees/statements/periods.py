@@ -23,8 +23,6 @@ END_OF_DAY = time(23, 59)
 SECOND = timedelta(seconds=1)
 # An account in several currencies states none, or the code for no currency.
 EUROS = ("EUR", "", "XXX")
-# The reader accepts no earlier day.
-EARLIEST_DAY = date(2000, 1, 1)
 
 
 class AccountPeriod(NamedTuple):
@@ -57,17 +55,17 @@ def _statement_period(section: CamtSection, has_all_pages: bool) -> AccountPerio
     end = _parse_time_snapped_to_midnight(section["end"])
     last_day = parse_bank_date(section["end"])
     # Some banks mean a whole day by its first moment. An entry of that day proves it.
-    if last_day and (not has_time(section["end"]) or (end == _midnight(last_day) and last_day in days)):
-        end = _midnight(last_day + DAY)
+    if last_day and (not has_time(section["end"]) or (end == midnight(last_day) and last_day in days)):
+        end = midnight(last_day + DAY)
     if days:
-        start = start or _midnight(min(days))
-        end = end or _midnight(max(days) + DAY)
+        start = start or midnight(min(days))
+        end = end or midnight(max(days) + DAY)
     if not has_all_pages:
         # Each page states the whole period, and may share its first and last days with other pages.
         if not days:
             return None
-        start = _midnight(min(days) + DAY)
-        end = _midnight(max(days))
+        start = midnight(min(days) + DAY)
+        end = midnight(max(days))
     if start is None or end is None:
         return None
 
@@ -87,13 +85,13 @@ def _parse_time_snapped_to_midnight(text: str) -> datetime | None:
     if moment is None:
         return None
     if moment.time() <= START_OF_DAY:
-        return _midnight(moment.date())
+        return midnight(moment.date())
     if moment.time() >= END_OF_DAY:
-        return _midnight(moment.date() + DAY)
+        return midnight(moment.date() + DAY)
     return moment.replace(tzinfo=BANKS_ZONE)
 
 
-def _midnight(day: date) -> datetime:
+def midnight(day: date) -> datetime:
     return datetime.combine(day, time.min, BANKS_ZONE)
 
 
@@ -108,19 +106,14 @@ def _merge_periods(periods: Iterable[AccountPeriod]) -> list[AccountPeriod]:
     return joined
 
 
-def _stored_periods(fee_settings: FeeSettings) -> list[AccountPeriod]:
-    """Return the times that saved statements cover."""
-    periods = [AccountPeriod(*row) for row in StatementPeriod.objects.values_list("iban", "start", "end")]
-    if periods or fee_settings.statement_until is None:
-        return periods
-    # Version 1.2.0 stored only the last day.
-    return [AccountPeriod(fee_settings.iban, _midnight(EARLIEST_DAY), _midnight(fee_settings.statement_until + DAY))]
+def _stored_periods() -> list[AccountPeriod]:
+    return [AccountPeriod(*row) for row in StatementPeriod.objects.values_list("iban", "start", "end")]
 
 
 def store_periods(new: Sequence[AccountPeriod]) -> None:
     """Note that statements now cover these times too. The caller must hold the ledger's lock."""
     fee_settings = FeeSettings.objects.get()
-    periods = _merge_periods([*_stored_periods(fee_settings), *new])
+    periods = _merge_periods([*_stored_periods(), *new])
     StatementPeriod.objects.all().delete()
     StatementPeriod.objects.bulk_create(StatementPeriod(**period._asdict()) for period in periods)
     if ends := [period.end for period in periods if period.iban == fee_settings.iban]:
@@ -136,18 +129,18 @@ def days_of_oldest_unpaid_notices() -> dict[str, date]:
     return {iban: timezone.localdate(issued_at, BANKS_ZONE) for iban, issued_at in oldest}
 
 
-def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[AccountPeriod]:
+def find_gaps(new: Sequence[AccountPeriod] = ()) -> list[AccountPeriod]:
     """Return the gaps between the saved statements, which the `new` periods may close or add to.
 
     The account of an unpaid notice must also be covered from that notice up to the last day of any statement.
     """
-    periods = _merge_periods([*_stored_periods(fee_settings), *new])
+    periods = _merge_periods([*_stored_periods(), *new])
     if not periods:
         return []
     gaps = [AccountPeriod(one.iban, one.end, later.start) for one, later in pairwise(periods) if one.iban == later.iban]
-    end = _midnight(timezone.localdate(max(period.end for period in periods), BANKS_ZONE))
+    end = midnight(timezone.localdate(max(period.end for period in periods), BANKS_ZONE))
     for iban, day in days_of_oldest_unpaid_notices().items():
-        start = _midnight(day)
+        start = midnight(day)
         if covered := [period for period in periods if period.iban == iban]:
             gaps.append(AccountPeriod(iban, start, covered[0].start))
             start = max(start, covered[-1].end)
@@ -160,7 +153,7 @@ def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -
         "No statement covers the time from %(first)s to %(last)s. Upload one for it too, so that no payment is missed."
     )
     warnings = []
-    for gap in find_gaps(fee_settings, new):
+    for gap in find_gaps(new):
         first = gap.start.astimezone(BANKS_ZONE)
         last = gap.end.astimezone(BANKS_ZONE) - SECOND
         if first.time() == time.min and last.time() >= END_OF_DAY:

@@ -14,6 +14,7 @@ from applications.questions.workflow import cancel_question
 from applications.workflow import voting
 from applications.workflow.admission import admit
 from cluster_portal.base.restored import mark_database_as_restored
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail import delivery, outbox
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import describe_merge_obstacles, merge_members
@@ -208,9 +209,9 @@ def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(
     assert "24 valand" in emails(question, "please_vote").get(to="info@alfa.example").content.text
 
 
-def test_a_former_board_member_is_not_readmitted_into_a_vote_of_the_board(desk, coordinator, founders, settings):
+def test_a_former_board_member_is_not_readmitted_into_a_vote_of_the_board(desk, coordinator, founders):
     """Without its seat, its main representative would cast the vote that the open ballot still counts."""
-    settings.ADMITTING_BODY = "board"
+    Identity.objects.update(admitting_body="board")
     opened(coordinator, electorate="founders")
     member = founders[1]
     apply_step_by_kind(member, "end", reason="Išstojo")
@@ -219,8 +220,8 @@ def test_a_former_board_member_is_not_readmitted_into_a_vote_of_the_board(desk, 
     assert member.status == "former"
 
 
-def test_an_application_brings_no_former_board_member_into_its_open_vote(applicant, coordinator, founders, settings):
-    settings.ADMITTING_BODY = "board"
+def test_an_application_brings_no_former_board_member_into_its_open_vote(applicant, coordinator, founders):
+    Identity.objects.update(admitting_body="board")
     question = opened(coordinator, electorate="founders")
     member = founders[4]
     member.company_code = factories.company_code(1)

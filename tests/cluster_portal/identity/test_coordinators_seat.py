@@ -24,12 +24,12 @@ def desk(client, superuser):
     return client
 
 
-@pytest.mark.parametrize(("chosen", "stored"), [("founders", "founders"), ("board", ""), ("", "")])
-def test_the_set_up_stores_only_a_body_that_differs_from_the_setting(bare, desk, settings, chosen, stored):
+@pytest.mark.parametrize("chosen", ["founders", "board"])
+def test_the_set_up_proposes_the_settings_body_and_stores_the_chosen_one(bare, desk, settings, chosen):
     settings.ADMITTING_BODY = "board"
     assert filled_in(desk.get(ADDRESS), "founders")["admitting_body"] == "board"
     desk.post(ADDRESS, COUNCIL | {"admitting_body": chosen})
-    assert Identity.objects.get().admitting_body == stored
+    assert Identity.objects.get().admitting_body == chosen
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_a_file_names_a_coordinator_without_a_seat_only_with_a_board_or_a_counci
             load(file | changes)
         assert [fault.place for fault in refusal.value.faults] == [place]
     load(file)
-    assert Identity.objects.get().body == "board"
+    assert Identity.objects.get().admitting_body == "board"
     assert Member.objects.get(is_coordinator=True, is_founder=False).name == "Biuras"
 
 

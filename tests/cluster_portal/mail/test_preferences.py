@@ -123,15 +123,6 @@ def test_a_person_chooses_announcements(client, applicant):
     assert list(Subscription.objects.wanting("news").values_list("address", flat=True)) == [applicant.email]
 
 
-def test_choices_move_along_to_a_new_address():
-    Subscription.objects.choose("old@example.org", "members", False, "lt")
-    Subscription.objects.choose("old@example.org", "news", True, "lt")
-    Subscription.objects.choose("new@example.org", "news", False, "en")
-    Subscription.objects.move("Old@example.org", "New@example.org")
-    rows = Subscription.objects.order_by("announcement").values_list("address", "announcement", "wanted")
-    assert list(rows) == [("new@example.org", "members", False), ("new@example.org", "news", False)]
-
-
 def test_a_person_is_told_that_email_does_not_reach_them(client, applicant):
     client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
     assert "alert-warning" not in client.get("/paskyra/pranesimai/").content.decode()

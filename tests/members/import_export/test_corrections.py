@@ -10,7 +10,6 @@ from cluster_portal.identity.models import Identity
 from members.models import Member
 from tests.support import factories
 from tests.support.members.import_export import (
-    PAGE,
     cells_to_check,
     choose,
     differences,
@@ -108,17 +107,6 @@ def test_the_download_gets_no_proposal(desk):
 def test_the_command_proposes_nothing(tmp_path):
     load(tmp_path, "name;address;Veikla\nPajūrio universitetas;Kaunas;Studijos\n")
     assert Member.objects.values_list("kind", "municipality", "offers").get() == ("company", None, [])
-
-
-def test_a_stored_preview_without_proposals_is_shown_again_before_they_are_imported(desk):
-    page = choose(desk, "name;joined_on\nUAB Alfa;2019\n")
-    upload = page.context["upload"]
-    # An earlier release stored this when the user had chosen to leave the unreadable values out.
-    without_day = press(desk, page, "recheck", {"2-joined_on": ""}).context["upload"].outcome
-    upload.outcome = without_day | {"leaves_out": True, "cells": [], "answers": {}}
-    upload.save()
-    again = press(desk, desk.get(PAGE))
-    assert (cells_to_check(again, "value"), Member.objects.count()) == ([("2019-01-01",)], 0)
 
 
 def test_the_current_year_is_asked_and_a_refusal_keeps_what_was_typed(desk):

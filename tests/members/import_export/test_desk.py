@@ -22,7 +22,6 @@ from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
 from news.mail.emails import queue_invitations
 from tests.support import factories
-from tests.support.forms import filled_in
 from tests.support.markup import markup
 from tests.support.members.import_export import PAGE, cells_to_check, choose, differences, download, press
 from tests.support.members.steps import apply_step_by_kind
@@ -175,17 +174,6 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
     # The corrected file is uploaded on the same page.
     fixed = choose(desk, "Pavadinimas;Įmonės kodas\nPaskutinis;301844044\n")
     assert "Importuoti 1 narį" in text(fixed)
-
-
-@pytest.mark.parametrize("state", [Upload.State.CHECKING, Upload.State.IMPORTING])
-def test_an_upload_that_version_1_0_0_left_waiting_is_imported_only_after_a_new_preview(desk, state):
-    choose(desk, "name\nUAB Alfa\n")
-    Upload.objects.update(state=state, outcome={})
-    matching = desk.get(PAGE)
-    press(desk, matching)
-    assert not Member.objects.exists()
-    press(desk, desk.post(PAGE, filled_in(matching) | {"match": ""}, follow=True))
-    assert Member.objects.get().name == "Alfa"
 
 
 def test_a_file_with_nothing_but_faults_imports_nothing(desk):

@@ -185,22 +185,6 @@ def test_a_colleague_keeps_the_registration_that_she_made_in_place_of_a_cancelle
     assert addresses(event) == {"Rasa Rasaitė": NEW}
 
 
-@pytest.mark.parametrize(("contact_email", "colleagues_address"), [(NEW, NEW), ("", OLD)])
-def test_a_move_from_before_an_upgrade_is_undone_without_a_record(contact_email, colleagues_address):
-    person = represent(factories.member(contact_name="Administracija", contact_email=contact_email), "nauja", **ONA)
-    person.account_changes.create(what="email_changed", old_address=OLD)
-    Billing.objects.create(member=factories.member(), email=NEW)
-    event = factories.event()
-    register(event, "nauja", "Ona Onaitė", account=person)
-    register(event, "nauja", "Jonas Bitė")
-    Subscription.objects.choose(NEW, Announcement.NEWS, False, "lt")
-    undo_move(person)
-    assert addresses(event) == {"Ona Onaitė": OLD, "Jonas Bitė": colleagues_address}
-    assert Subscription.objects.refused(Announcement.NEWS) == {OLD, colleagues_address}
-    assert person.representations.get().member.contact_email == contact_email
-    assert Billing.objects.get().email == OLD
-
-
 @pytest.mark.parametrize("set_aside", [None, []])
 def test_a_takeover_that_version_1_3_recorded_is_undone_by_its_link(set_aside, client):
     member = factories.member(contact_name="Ona Onaitė", contact_email=NEW)

@@ -135,14 +135,10 @@ def test_no_two_columns_of_a_table_share_a_label_in_the_pdf():
         assert len(set(labels)) == len(labels), labels
 
 
-def test_the_link_of_the_yearly_confirmation_is_secret_also_in_an_earlier_releases_email(desk):
+def test_the_link_of_the_yearly_confirmation_is_secret():
     alfa = questions.member_with_owner("Alfa")
     path = reverse("confirm-organisation", args=[MARKER])
     emails.email_yearly_confirmation_request(YearlyConfirmation(member=alfa), alfa.owner, path)
     mail = OutgoingMail.objects.get()
     assert MARKER in mail.text
-    OutgoingMail.objects.update(confidential=False, status="sent", sent_at=timezone.now())
-    assert "/patvirtinti-duomenis/***/" in data_of(alfa.owner)["person"]["emails"][0]["text"]
-    for name in ("change", "html"):
-        assert MARKER not in desk.get(reverse(f"admin:mail_outgoingmail_{name}", args=[mail.pk])).text
     assert mail.confidential

@@ -83,12 +83,6 @@ def test_the_links_are_read_in_one_query(client):
     assert sum("linked_from" in query["sql"] for query in queries) == 1
 
 
-def test_a_page_that_an_earlier_version_publishes_as_news_has_no_recipients(coordinator):
-    page()
-    Post.objects.update(is_mailed=True, to_members_by=coordinator)
-    assert Post.objects.values_list("is_mailed", "to_members_by").get() == (False, None)
-
-
 def test_a_page_cannot_be_an_event():
     with pytest.raises(IntegrityError, match="page_is_only_a_page"), transaction.atomic():
         factories.event(is_page=True)

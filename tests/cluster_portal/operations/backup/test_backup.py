@@ -26,7 +26,6 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from cluster_portal.base.database import connect_as_table_owner, override_connection_settings
-from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.processes import Child, stop, wait_until
 from cluster_portal.operations.backup import archive, files, making
 from cluster_portal.operations.checks import history
@@ -317,19 +316,3 @@ def test_a_backup_is_dated_by_its_data_however_long_the_files_take(portal, clock
     monkeypatch.setattr(files.Uploads, "read", read_slowly)
     with archive.open_archive_for_reading(portal.back_up()) as opened:
         assert archive.verify_archive(opened).backup_time < later
-
-
-def test_a_restore_does_not_change_the_admitting_body(portal, settings):
-    settings.ADMITTING_BODY = "board"
-    assert "set ADMITTING_BODY=founders" in refusal(portal, portal.archive, "--replace")
-    of_board = portal.back_up()
-    settings.ADMITTING_BODY = "founders"
-    assert "set ADMITTING_BODY=board" in refusal(portal, of_board, "--replace")
-
-
-def test_the_setting_does_not_hold_back_a_backup_whose_cluster_chose_its_body(portal, settings):
-    Identity.objects.update(admitting_body="council")
-    of_council = portal.back_up()
-    settings.ADMITTING_BODY = "board"
-    # This refusal comes after the check of the body.
-    assert "--replace" in refusal(portal, of_council)

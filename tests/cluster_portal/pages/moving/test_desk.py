@@ -57,7 +57,6 @@ def moving(client, superuser, settings, tmp_path):
         connection.check_constraints()
         factories.bare_portal()
         settings.TRIAL = False
-        settings.ADMITTING_BODY = "founders"
         settings.SITE_URL = "https://klasteris.example.org"
         settings.STORAGES = storages_in(tmp_path / "server")
         answer = client.post("/admin/move/in/", {"file": SimpleUploadedFile("a.portal", content)})
@@ -67,7 +66,7 @@ def moving(client, superuser, settings, tmp_path):
 
 
 def rows() -> dict[str, list[dict]]:
-    changed_on_purpose = {"logo", "file", "body_lt", "is_mailed", "admitting_body"}
+    changed_on_purpose = {"logo", "file", "body_lt", "is_mailed"}
     return {
         model._meta.label: list(model.objects.order_by("pk").values(*moving_fields(model) - changed_on_purpose))
         for model in MOVING
@@ -169,14 +168,14 @@ def test_a_suspension_or_a_departure_that_was_undone_leaves_no_trace(moving, sup
     assert not steps.exclude(by=superuser)
 
 
-def test_the_body_and_the_rule_in_force_move_and_the_server_keeps_its_own_safeguards(moving, settings):
+def test_the_body_and_the_rule_in_force_move_and_the_server_keeps_its_own_safeguards(moving):
     with moving():
-        settings.ADMITTING_BODY = "council"
+        Identity.objects.update(admitting_body="council")
         Identity.objects.update(sender_address="bandymas@example.org", second_factor="offered", totals_year=2020)
         fees.fee_settings(statement_until=timezone.localdate())
         DecisionRule.objects.create(voting_days=9)
     cluster = Identity.objects.get()
-    assert (cluster.body, cluster.sender_address, cluster.second_factor) == ("council", "", "required")
+    assert (cluster.admitting_body, cluster.sender_address, cluster.second_factor) == ("council", "", "required")
     assert DecisionRule.objects.get().voting_days == 9
     assert (cluster.totals_year, FeeSettings.objects.get().statement_until) == (None, None)
 

@@ -12,6 +12,7 @@ from django.utils import timezone, translation
 from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import STEPS, StepRefused
 from members.desk.steps.base import NO_ADDRESS
@@ -113,8 +114,8 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
 
 
 @pytest.mark.parametrize("body", ["founders", "board", "council"])
-def test_the_about_page_does_not_pass_the_remaining_founders_off_as_all(client, settings, founders, body):
-    settings.ADMITTING_BODY = body
+def test_the_about_page_does_not_pass_the_remaining_founders_off_as_all(client, founders, body):
+    Identity.objects.update(admitting_body=body)
     assert "kurie šiuo metu dalyvauja klasterio veikloje" not in markup(client.get("/apie/"))
     former = founders[0]
     Member.objects.filter(pk=former.pk).update(status=Member.Status.FORMER)
@@ -250,8 +251,8 @@ def test_the_end_of_a_seat_is_announced_and_leaves_the_member_its_contact_person
 
 
 @pytest.mark.parametrize(("body", "keeps_vote"), [("founders", True), ("board", False), ("council", False)])
-def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founders, body, keeps_vote):
-    settings.ADMITTING_BODY = body
+def test_a_readmission_brings_a_founder_back_but_no_seat(desk, founders, body, keeps_vote):
+    Identity.objects.update(admitting_body=body)
     member = founders[1]
     voter = member.representatives.get(role="voter").user
     owner = member.representatives.create(user=factories.person(), role="owner").user
@@ -276,8 +277,8 @@ def test_a_readmission_brings_a_founder_back_but_no_seat(desk, settings, founder
     assert any("vėl gali balsuoti" in mail.text for mail in OutgoingMail.objects.all()) == keeps_vote
 
 
-def test_a_readmission_tells_the_voters_of_the_lost_seat_as_its_preview_says(desk, settings, founders):
-    settings.ADMITTING_BODY = "board"
+def test_a_readmission_tells_the_voters_of_the_lost_seat_as_its_preview_says(desk, founders):
+    Identity.objects.update(admitting_body="board")
     apply_step_by_kind(founders[1], "end", reason="Išstojo")
     OutgoingMail.objects.all().delete()
     assert str(NO_ADDRESS) not in desk.get(step(founders[1], "readmit")).text

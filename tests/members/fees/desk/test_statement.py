@@ -13,7 +13,8 @@ from django.test.utils import CaptureQueriesContext
 from members.fees import ledger
 from members.fees.desk import statement_review
 from members.fees.statements.example import ExampleEntry
-from members.models import BankEntry, FeeSettings, Payment
+from members.fees.statements.periods import AccountPeriod, midnight, store_periods
+from members.models import BankEntry, FeeSettings, Payment, StatementPeriod
 from tests.support import factories
 from tests.support.fees.factories import fee, notice, payment
 from tests.support.fees.statement_review import URL, choice, form_of, groups, ticked, upload
@@ -205,9 +206,9 @@ def test_a_statement_without_payments_still_moves_the_covered_day(desk):
 
 def test_days_between_two_statements_are_pointed_out(desk):
     assert "No statement covers" not in upload(desk, MATCH).text
-    FeeSettings.objects.update(statement_until=date(2024, 2, 29))
+    store_periods([AccountPeriod(FeeSettings.current().iban, midnight(date(2020, 1, 1)), midnight(date(2024, 3, 1)))])
     assert "No statement covers" not in upload(desk, MATCH).text
-    FeeSettings.objects.update(statement_until=date(2024, 1, 31))
+    StatementPeriod.objects.update(end=midnight(date(2024, 2, 1)))
     page = upload(desk, MATCH)
     assert "No statement covers" in page.text
     assert "from 1 February 2024 to 29 February 2024" in " ".join(page.text.split())
