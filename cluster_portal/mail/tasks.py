@@ -24,7 +24,7 @@ def deliver(sweep: bool = False) -> int:
 
 
 @shared_task
-def help_deliver() -> int:
+def deliver_backlog() -> int:
     """Send due emails beside `deliver` for the length of one run, and return how many were sent."""
     return delivery.deliver_due(is_helper=True)
 
@@ -35,4 +35,4 @@ def _start_second_worker_if_needed() -> None:
     The caller must be connected already. Otherwise the helper might take the only connection that the server allows.
     """
     if delivery.needs_second_worker():
-        outbox.trigger_delivery(task=help_deliver.name)
+        outbox.trigger_delivery(task=deliver_backlog.name)

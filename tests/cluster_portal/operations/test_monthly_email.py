@@ -25,12 +25,12 @@ def test_the_month_is_told_once_in_the_first_days_of_the_next(clock):
     assert Member.objects.count() == 2
 
     clock.set(2027, 3, 3)
-    tasks.mail_month()
+    tasks.send_monthly_email()
     assert not OutgoingMail.objects.exists()  # Nothing has been sealed yet.
     seals.make_seal()
     for day in (3, 3, 7, 8):
         clock.set(2027, 3, day)
-        tasks.mail_month()
+        tasks.send_monthly_email()
     lithuanian, english = OutgoingMail.objects.order_by("language").filter(topic="month").reverse()
     assert (lithuanian.to, lithuanian.subject) == ("lt@example.org", "Mėnesio ataskaita: 2027 m. vasaris")
     assert (english.to, english.subject) == ("en@example.org", "Monthly report: February 2027")
@@ -49,7 +49,7 @@ def test_the_report_begins_with_the_applications_that_wait_for_its_reader(settin
         factories.submitted(factories.person())
     seals.make_seal()
     clock.set_to(timezone.localtime().replace(day=3))
-    tasks.mail_month()
+    tasks.send_monthly_email()
     # The first paragraph is the greeting.
     paragraphs = {mail.to: mail.text.split("\n\n")[1:] for mail in OutgoingMail.objects.filter(topic="month")}
     assert paragraphs[other.email][0] == "Last month in numbers:"
@@ -64,10 +64,10 @@ def test_a_month_that_nobody_was_told_of_in_time_is_left_out(clock):
     factories.person(is_staff=True)
     seals.make_seal()
     clock.set(2027, 3, 8)
-    tasks.mail_month()
+    tasks.send_monthly_email()
     assert not OutgoingMail.objects.exists()
     clock.set(2027, 4, 2)
-    tasks.mail_month()
+    tasks.send_monthly_email()
     assert OutgoingMail.objects.get().key.startswith("month:2027-03:")
 
 
@@ -91,7 +91,7 @@ def test_a_due_restart_and_stopped_updates_are_told_in_both_languages(clock, tmp
     factories.person(is_staff=True, language="en")
     seals.make_seal()
     clock.set(2027, 3, 3)
-    tasks.mail_month()
+    tasks.send_monthly_email()
     first, second = OutgoingMail.objects.all()
     texts = " ".join(f"{first.text} {second.text}".split())
     warnings = ["needs a restart", "paleisti iš naujo", "is not getting", "nediegiami"]

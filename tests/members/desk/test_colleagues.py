@@ -11,7 +11,7 @@ from django.utils.timezone import localdate
 from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
-from members.tasks import end_colleagues
+from members.tasks import end_expired_staff_access
 from tests.support import factories, longest_values
 from tests.support.clients import browser_of
 from tests.support.markup import markup
@@ -43,10 +43,10 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
     desk = browser_of(ona)
     members = reverse("admin:members_member_changelist")
     assert desk.get(members).status_code == 200
-    assert end_colleagues() == 0
+    assert end_expired_staff_access() == 0
     User.objects.filter(pk=ona.pk).update(desk_until=today - timedelta(days=1))
     assert (desk.get(members).status_code, ona in staff_with_access()) == (403, False)
-    assert end_colleagues() == 1
+    assert end_expired_staff_access() == 1
     LogIn.objects.create(user=ona, client="127.0.0.1", means="password")
     log = markup(browser_of(coordinator).get("/admin/log/"))
     assert f'<option value="{ona.pk}">ona@example.org</option>' in log

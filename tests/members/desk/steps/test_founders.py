@@ -20,7 +20,7 @@ from members.models import Member, User
 from members.people.represented import members_represented_by
 from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
-from members.tasks import tell_of_voters
+from members.tasks import announce_voter_changes
 from tests.support import factories
 from tests.support.desk_pages import overview_url
 from tests.support.markup import markup
@@ -242,7 +242,7 @@ def test_the_end_of_a_seat_is_announced_and_leaves_the_member_its_contact_person
     Member.objects.filter(pk=leaving.pk).update(contact_name="Ona", contact_email=leaving.voter.email)
     assert "redaktoriaus vaidmenį" in desk.get(step(leaving, "end-founding")).text
     desk.post(step(leaving, "end-founding"))
-    tell_of_voters()
+    announce_voter_changes()
     leaving.refresh_from_db()
     assert (leaving.contact_name, leaving.contact_email) == ("Ona", leaving.voter.email)
     assert list(members_represented_by(leaving.voter.email)) == [leaving]
@@ -258,12 +258,12 @@ def test_a_readmission_brings_a_founder_back_but_no_seat(desk, founders, body, k
     owner = member.representatives.create(user=factories.person(), role="owner").user
     assert ("vietos neatgaus" in desk.get(step(member, "end")).text) != keeps_vote
     apply_step_by_kind(member, "end", reason="Išstojo")
-    tell_of_voters()
+    announce_voter_changes()
     OutgoingMail.objects.all().delete()
 
     preview = desk.get(step(member, "readmit")).context["step"].preview()
     desk.post(step(member, "readmit"), {"tells": "on", "day": timezone.localdate()})
-    tell_of_voters()
+    announce_voter_changes()
 
     member.refresh_from_db()
     assert (member.status, member.is_founder) == ("active", keeps_vote)
@@ -283,6 +283,6 @@ def test_a_readmission_tells_the_voters_of_the_lost_seat_as_its_preview_says(des
     OutgoingMail.objects.all().delete()
     assert str(NO_ADDRESS) not in desk.get(step(founders[1], "readmit")).text
     desk.post(step(founders[1], "readmit"), {"day": timezone.localdate()})
-    tell_of_voters()
+    announce_voter_changes()
     told = OutgoingMail.objects.filter(kind="voters_changed").values_list("to", flat=True)
     assert sorted(told) == sorted(founder.voter.email for founder in founders)
