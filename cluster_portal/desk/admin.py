@@ -443,7 +443,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         check_uploads(step.upload_fields(), request.FILES)
         self.lock_on_post(request, str(pk))
         record = self.get_editable_or_404(request, pk)
-        initial = {name: value for name, value in request.GET.items() if name in step.from_address}
+        initial = {name: value for name, value in request.GET.items() if name in step.initial_from_query}
         form = step(submitted_data(request), request.FILES or None, record=record, initial=initial)
         return self.run_step(request, form)
 

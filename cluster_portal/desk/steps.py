@@ -68,7 +68,7 @@ class Step(OptimisticLockForm, Generic[RecordT]):
     is_final: ClassVar[bool] = False
     # The fields that the query string may prefill. Keep this short: a crafted link could otherwise put text into an
     # email, and the user might not notice it before submitting.
-    from_address: ClassVar[tuple[str, ...]] = ()
+    initial_from_query: ClassVar[tuple[str, ...]] = ()
     # The names of the submit buttons that display the page again instead of taking the step.
     preview_buttons: ClassVar[tuple[str, ...]] = ("_preview",)
     # If set, this untranslated message is written to the admin log once the step has been taken.

@@ -54,7 +54,7 @@ class Close(ApplicationStep):
     title = _("Close without a decision")
     button = _("Close the application")
     done = _("The application is closed.")
-    from_address = ("reason",)
+    initial_from_query = ("reason",)
 
     prompts = {"reason": _("Choose why the application is closed.")}
 

@@ -53,7 +53,7 @@ class YearStep(Step[FeeSettings]):
         fee_settings = FeeSettings.current()
         if fee_settings is None or year not in YEARS:
             raise Http404
-        initial = {name: value for name, value in request.GET.items() if name in cls.from_address}
+        initial = {name: value for name, value in request.GET.items() if name in cls.initial_from_query}
         return fee_admin.run_step(
             request, cls(submitted_data(request), record=fee_settings, year=year, initial=initial)
         )

@@ -179,7 +179,7 @@ class AddFee(YearStep):
     title = gettext_lazy("Add a fee or a debt")
     button = gettext_lazy("Add")
     template = "admin/members/fee/add.html"
-    from_address = ("member", "kind", "year")
+    initial_from_query = ("member", "kind", "year")
 
     prompts = {
         "member": gettext_lazy("Choose a member."),

@@ -63,7 +63,7 @@ class RemoveAnswer(Step[Post]):
     title = _("Remove the answer")
     log_message = gettext_noop("An answer was removed.")
     is_final = True
-    from_address = ("who",)
+    initial_from_query = ("who",)
 
     def selected_answer(self) -> CallAnswer:
         """Return the answer named by the query parameter `who`. Raise StepRefused if it has been deleted."""

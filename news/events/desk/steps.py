@@ -168,7 +168,7 @@ class AddAttendee(EventStep):
 class RegistrationStep(EventStep):
     """The base class of the steps for one registration, whose primary key is in the query parameter `who`."""
 
-    from_address = ("who",)
+    initial_from_query = ("who",)
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
