@@ -42,7 +42,7 @@ class Item:
     is_for_servers: bool = False
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """Return the URL of the page on which the user can complete this checklist item."""
         return reverse_with_query(self.page)
 
@@ -82,7 +82,7 @@ class NewEntry:
     shortcut: str | Promise = ""
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         return reverse_with_query(self.page)
 
 

@@ -36,7 +36,7 @@ def desk(desk):
 
 def undone(desk) -> list[str]:
     """Return the URLs of the open checklist items."""
-    return [item.address for item in desk.get("/admin/").context["checklist"]]
+    return [item.url for item in desk.get("/admin/").context["checklist"]]
 
 
 def adopt_the_rule(desk, coordinator) -> None:
@@ -79,7 +79,7 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         assert f'href="{address}"' in page
         do()
         left.remove(address)
-        assert [item.address for item in open_setup_items(coordinator)] == left
+        assert [item.url for item in open_setup_items(coordinator)] == left
     assert "Pirmieji" not in desk.get("/admin/").content.decode()
 
 
