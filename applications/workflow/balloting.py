@@ -191,33 +191,33 @@ def early_closing_message(ballot: Ballot) -> str:
     scheduled=True,
     obstacle=why_cannot_remind,
 )
-def remind_voters(application: Subject, by: User | None) -> Subject:
+def remind_voters(subject: Subject, by: User | None) -> Subject:
     """Email a reminder to the voters of the founders that have not voted.
 
     Raise Refused if the coordinator sends one within `REMINDER_PAUSE` of the last. For the scheduled task (`by` is
     None), raise Refused unless the decision rule makes a reminder due.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     now = timezone.now()
     if by is None and not ballot.reminder_due(now):
         raise Refused(_("No reminder is due."))
     if by is not None and ballot.reminded_at and now - ballot.reminded_at < REMINDER_PAUSE:
         raise Refused(_("They were reminded a moment ago."))
     save_fields(ballot, reminded_at=now)
-    procedure_of(application).email_voters("ballot_reminder", ballot.missing)
-    return application
+    procedure_of(subject).email_voters("ballot_reminder", ballot.missing)
+    return subject
 
 
 @verb(Actor.CLOCK, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
-def call_new_voters(application: Subject, by: None) -> Subject:
+def call_new_voters(subject: Subject, by: None) -> Subject:
     """Email a request to vote to the voters who gained their right to vote during the ballot.
 
     A newly appointed voter has a waiting period, so the earlier emails about the ballot skipped them. Raise Refused if
     there is no such voter.
     """
-    if not procedure_of(application).call_new_voters():
+    if not procedure_of(subject).call_new_voters():
         raise Refused(_("No reminder is due."))
-    return application
+    return subject
 
 
 def all_recused_message(application: Application) -> str:
@@ -263,14 +263,14 @@ def why_cannot_extend(subject: Subject) -> str:
     ),
     obstacle=why_cannot_extend,
 )
-def extend_voting(application: Subject, by: User, days: int, reason: str) -> Subject:
+def extend_voting(subject: Subject, by: User, days: int, reason: str) -> Subject:
     """Extend voting by `days` (1 to 90), and email the `reason` and the new deadline to the voters.
 
     The days are counted from the deadline, or from today if the deadline has passed. This also reopens a ballot that
     ended without a quorum. Votes already cast are kept.
     """
-    _extend_and_email_voters(application, days, reason)
-    return application
+    _extend_and_email_voters(subject, days, reason)
+    return subject
 
 
 @verb(
@@ -285,7 +285,7 @@ def extend_voting(application: Subject, by: User, days: int, reason: str) -> Sub
         new_deadline=gettext_lazy("The portal extended voting until %(moment)s."),
     ),
 )
-def extend_after_restore(application: Subject, by: None, backed_up_at: datetime) -> Subject:
+def extend_after_restore(subject: Subject, by: None, backed_up_at: datetime) -> Subject:
     """Extend a ballot that has lost the votes since a backup, and ask all its voters to vote again.
 
     This applies even to a ballot that looks decided. Nobody knows which votes were lost, and a late result is better
@@ -301,8 +301,8 @@ def extend_after_restore(application: Subject, by: None, backed_up_at: datetime)
                 " voted, changed your vote or recused yourself after that time, please do so again."
             )
             reasons.append(reason % {"moment": moment})
-    _extend_and_email_voters(application, DAYS_ADDED_AFTER_RESTORE, "\n\n".join(reasons))
-    return application
+    _extend_and_email_voters(subject, DAYS_ADDED_AFTER_RESTORE, "\n\n".join(reasons))
+    return subject
 
 
 def _extend_and_email_voters(subject: Subject, days: int, reason: str) -> None:
@@ -378,17 +378,17 @@ def why_cannot_close_voting(subject: Subject) -> str:
     scheduled=True,
     obstacle=why_cannot_close_voting,
 )
-def close_voting(application: Subject, by: User | None) -> Subject:
+def close_voting(subject: Subject, by: User | None) -> Subject:
     """Close the ballot, save its outcome, issue the minutes, and email the result to the staff and the voters.
 
     The scheduled task (`by` is None) does this at the deadline or the early closing time. The coordinator may also do
     it once votes entered from paper or a meeting have decided the result and the founders' time to object has passed.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     if by is None and not ballot.is_over:
         raise Refused(_("Founders may still vote: the ballot closes at its deadline."))
-    record_outcome(application, ballot)
-    return application
+    record_outcome(subject, ballot)
+    return subject
 
 
 def reopen_ballot(subject: Subject, start: date, days: int, reason: str, **values: int) -> None:

@@ -33,7 +33,7 @@ from members.models import Member, User
 
 @verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def cast_vote(
-    application: Subject,
+    subject: Subject,
     by: User,
     choice: Answer,
     comment: str = "",
@@ -47,12 +47,12 @@ def cast_vote(
     or after the time to object. `link` is the emailed link that the user came by, if any. Raise NotEntitled, LinkSpent
     or VotingClosed if the user cannot vote.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     founder = require_founder_able_to_vote(ballot, by, link, member)
     _check_answer(ballot, choice, Vote.CAST, _("Choose for, against or abstain."))
     vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
-    update_early_closing(application, ballot)
-    send_receipt(application, founder, by, link)
+    update_early_closing(subject, ballot)
+    send_receipt(subject, founder, by, link)
     return vote
 
 
@@ -137,7 +137,7 @@ def recuse(
 
 @verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def take_back(
-    application: Subject, by: User, *, seen: str = "", link: VoteLink | None = None, member: Member | None = None
+    subject: Subject, by: User, *, seen: str = "", link: VoteLink | None = None, member: Member | None = None
 ) -> None:
     """Withdraw the recusal, or else the vote, of the founder that the user `by` votes for.
 
@@ -147,7 +147,7 @@ def take_back(
 
     An emailed link can be forwarded, so a founder must be able to undo what somebody else did with it.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     founder, said = vote_or_recusal_to_withdraw(ballot, by, link, member)
     if isinstance(said, Recusal):
         said_at = said.declared_at
@@ -159,10 +159,10 @@ def take_back(
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
         )
-    procedure_of(application).email_staff("taken_back", said=said, by=by)
+    procedure_of(subject).email_staff("taken_back", said=said, by=by)
     said.delete()
-    update_early_closing(application, ballot)
-    send_receipt(application, founder, by, link, taken_back=said)
+    update_early_closing(subject, ballot)
+    send_receipt(subject, founder, by, link, taken_back=said)
 
 
 def vote_or_recusal_to_withdraw(
@@ -205,7 +205,7 @@ def why_cannot_record_votes(subject: Subject) -> str:
     obstacle=why_cannot_record_votes,
 )
 def record_votes(
-    application: Subject,
+    subject: Subject,
     by: User,
     choices: Mapping[Member, Answer],
     decided_on: date,
@@ -221,9 +221,9 @@ def record_votes(
     `cluster_portal/base/uploads/attachments.py` has checked. Raise Refused for a founder that is not in
     `Ballot.recordable`, for example because it has voted itself.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     validate_or_refuse(day_until_now, decided_on)
-    procedure_of(application).check_paper_date(decided_on)
+    procedure_of(subject).check_paper_date(decided_on)
     reference = require_non_blank_text(
         reference, _("Enter where the document or the minutes of the meeting can be found.")
     )
@@ -242,7 +242,7 @@ def record_votes(
     for founder, choice in choices.items():
         if founder not in recordable:
             raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
-        _check_answer(ballot, choice, procedure_of(application).recordable_choices, _("Choose how the founder voted."))
+        _check_answer(ballot, choice, procedure_of(subject).recordable_choices, _("Choose how the founder voted."))
         same_vote = earlier_votes.filter(
             founder=founder, objected_at=None, decided_on=decided_on, reference=reference, **_answer_columns(choice)
         ).first()
@@ -264,24 +264,24 @@ def record_votes(
         raise Refused(_("These votes are recorded already. Nothing was changed."))
     if ballot.closes_early_at and new_votes:
         # Postpone the early closing, so that these founders also have time to object.
-        update_early_closing(application, ballot)
+        update_early_closing(subject, ballot)
     for vote in new_votes:
-        procedure_of(application).email_voters("vote_recorded", [vote.founder], vote=vote)
+        procedure_of(subject).email_voters("vote_recorded", [vote.founder], vote=vote)
     return new_votes
 
 
 @verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def object_to_vote(
-    application: Subject, by: User, objection: str, *, link: VoteLink | None = None, member: Member | None = None
+    subject: Subject, by: User, objection: str, *, link: VoteLink | None = None, member: Member | None = None
 ) -> Vote:
     """Dispute the vote that the coordinator entered for a founder from paper or a meeting.
 
     `by` is the user who votes for that founder. The vote stops counting, and the coordinator's staff are notified.
     """
-    vote = vote_to_object_to(application.ballot, by, link, member)
+    vote = vote_to_object_to(subject.ballot, by, link, member)
     objection = require_non_blank_text(objection, _("Describe what is wrong with the recorded vote."))
     save_fields(vote, objection=objection, objected_at=timezone.now())
-    procedure_of(application).email_staff("vote_objected", vote=vote)
+    procedure_of(subject).email_staff("vote_objected", vote=vote)
     return vote
 
 
