@@ -21,7 +21,7 @@ from django.utils import timezone
 
 from applications.minutes_text import build_minutes_text
 from applications.models import Application, Ballot, Minutes, Subject
-from applications.models.ballot import FoundersVote
+from applications.models.ballot import Stand
 from applications.models.minutes import MinutesData
 from applications.procedures import procedure_of
 from applications.workflow.transitions import VERBS
@@ -119,7 +119,7 @@ def _build_minutes_content(subject: Subject, ballot: Ballot) -> MinutesData:
         "course": _ballot_timeline(ballot),
         # After a rollback, version 1.2.0 could not reissue minutes that had these events in "course".
         "status_changes": _changes_of_status(ballot),
-        "founders": [_serialise_founders_vote(stand) for stand in ballot.stands()],
+        "founders": [_serialise_stand(stand) for stand in ballot.stands()],
         "count": {
             **serialise_attributes(
                 tally, "founders", "recused", "entitled", "needed", "voted", "against", "abstain", "missing"
@@ -217,9 +217,9 @@ def serialise_event(kind: str, at: datetime, member: Member, person: User) -> Mi
     }
 
 
-def _serialise_founders_vote(stand: FoundersVote) -> MinutesData:
+def _serialise_stand(stand: Stand) -> MinutesData:
     """Return one founder's vote and recusal as JSON data. A vote that does not count is included too."""
-    entry = serialise_attributes(stand.founder, "number", "name", "legal_name", "status")
+    entry = serialise_attributes(stand.member, "number", "name", "legal_name", "status")
     entry["vote"] = None
     entry["recusal"] = None
     if stand.earlier:

@@ -113,10 +113,10 @@ def prefix_with_label(label: str, text: object) -> str:
     return f"{label}: {text}"
 
 
-def vote_or_recusal_label(founder: MinutesData) -> str:
+def vote_or_recusal_label(seat: MinutesData) -> str:
     """Return a short label for the founder's position, such as "For", "Recused" or "Did not vote"."""
-    vote = founder["vote"]
-    if founder["recusal"]:
+    vote = seat["vote"]
+    if seat["recusal"]:
         return pgettext("minutes", "Recused")
     if vote is None:
         return pgettext("minutes", "Did not vote")

@@ -1,7 +1,7 @@
-"""Signed links in ballot emails. Each lets one person vote once for one founder without logging in.
+"""Signed links in ballot emails. Each lets one person vote once for one member without logging in.
 
-Opening a link only shows a page, and a POST from that page casts the vote. A link is spent once the founder votes or
-recuses itself, by any means, after the link was created. It stays spent if the founder withdraws that vote or recusal,
+Opening a link only shows a page, and a POST from that page casts the vote. A link is spent once the member votes or
+recuses itself, by any means, after the link was created. It stays spent if the member withdraws that vote or recusal,
 so a forwarded or used link cannot change anything.
 """
 
@@ -29,11 +29,11 @@ def signer() -> signing.Signer:
 
 @dataclass(frozen=True)
 class VoteLink:
-    """The data in a vote link: the ballot and its round, the founder, the recipient and the creation time."""
+    """The data in a vote link: the ballot and its round, the member, the recipient and the creation time."""
 
     ballot_id: int
     round: int
-    founder_id: int
+    member_id: int
     person_id: int
     made_at: datetime
 
@@ -41,7 +41,7 @@ class VoteLink:
     def token(self) -> str:
         """Return the signed token that goes into the link's URL."""
         return signer().sign_object(
-            [self.ballot_id, self.round, self.founder_id, self.person_id, int(self.made_at.timestamp() * 1000)]
+            [self.ballot_id, self.round, self.member_id, self.person_id, int(self.made_at.timestamp() * 1000)]
         )
 
     @property
@@ -49,8 +49,8 @@ class VoteLink:
         return reverse("ballots:link", args=[self.token])
 
     @classmethod
-    def make(cls, ballot: Ballot, founder: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
-        """Create the link with which `person` can vote for `founder` without logging in.
+    def make(cls, ballot: Ballot, member: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
+        """Create the link with which `person` can vote for `member` without logging in.
 
         A vote or recusal invalidates all links created before it. The link's creation time is now, or a millisecond
         later than `after`. Pass the time of a vote just cast as `after`, so that this vote does not invalidate the new
@@ -60,19 +60,19 @@ class VoteLink:
             made_at = after + timedelta(milliseconds=1)
         else:
             made_at = timezone.now()
-        return cls(ballot_id=ballot.pk, round=ballot.round, founder_id=founder.pk, person_id=person.pk, made_at=made_at)
+        return cls(ballot_id=ballot.pk, round=ballot.round, member_id=member.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod
     def from_token(cls, token: str) -> "VoteLink | None":
         """Decode a token into a `VoteLink`, or return None if its signature is invalid."""
         try:
-            ballot_id, ballot_round, founder_id, person_id, milliseconds = signer().unsign_object(token)
+            ballot_id, ballot_round, member_id, person_id, milliseconds = signer().unsign_object(token)
         except signing.BadSignature:
             return None
         return cls(
             ballot_id=ballot_id,
             round=ballot_round,
-            founder_id=founder_id,
+            member_id=member_id,
             person_id=person_id,
             made_at=datetime.fromtimestamp(milliseconds / 1000, UTC),
         )
@@ -83,7 +83,7 @@ class VoteLink:
         ballot = Ballot.objects.select_related("application", "question").filter(pk=self.ballot_id).first()
         if person is None or ballot is None:
             return None
-        if not procedure_of(ballot.subject).accepts_link(person, self.founder_id, self.made_at):
+        if not procedure_of(ballot.subject).accepts_link(person, self.member_id, self.made_at):
             return None
         return person
 
@@ -95,14 +95,14 @@ class VoteLink:
     def is_spent(self, ballot: Ballot) -> bool:
         """Return whether the link can no longer be used.
 
-        That is so if the ballot is in another round, or if a vote or recusal of the founder was made, withdrawn or set
+        That is so if the ballot is in another round, or if a vote or recusal of the member was made, withdrawn or set
         aside after the link was created. A vote that the coordinator recorded from a meeting or a paper does not count.
         """
         if ballot.pk != self.ballot_id or ballot.round != self.round:
             return True
-        of_founder = {"ballot": ballot.pk, "founder": self.founder_id}
+        of_member = {"ballot": ballot.pk, "founder": self.member_id}
         # Withdrawing a vote or recusal also spends older links. Otherwise anyone who has such a link could vote again.
         taken_back = Q(pgh_label__in=["set_aside", "taken_back"], pgh_created_at__gte=self.made_at)
-        votes = VoteHistory.objects.filter(taken_back | Q(cast_at__gte=self.made_at), **of_founder)
-        recusals = RecusalHistory.objects.filter(taken_back | Q(declared_at__gte=self.made_at), **of_founder)
+        votes = VoteHistory.objects.filter(taken_back | Q(cast_at__gte=self.made_at), **of_member)
+        recusals = RecusalHistory.objects.filter(taken_back | Q(declared_at__gte=self.made_at), **of_member)
         return votes.exclude(manner=Vote.Manner.RECORDED).exists() or recusals.exists()

@@ -109,8 +109,8 @@ def authenticate_by_vote_link(view: View) -> View:
             # Somebody else may read the earlier mailbox now.
             why = gettext("Your email address has changed since this link was made. Log in, and open the link again.")
             return _render_refusal_page(request, why)
-        founder = Member.objects.get(pk=link.founder_id)
-        paper = BallotPaper(ballot.subject, person, founder, link=link, link_reference=public_token_hash(token))
+        member = Member.objects.get(pk=link.member_id)
+        paper = BallotPaper(ballot.subject, person, member, link=link, link_reference=public_token_hash(token))
         if ballot.question:
             refusal = refuse_ended_link(request, paper, link)
         else:
@@ -134,7 +134,7 @@ def _refuse_ended_application_link(request: HttpRequest, paper: BallotPaper, lin
             return _render_refusal_page(request, why, application=application, ballot=ballot, tally=ballot.tally())
         return _render_refusal_page(request, why, application=application, is_closed=True)
     if link.is_spent(application.ballot):
-        has_no_vote = paper.founder in application.ballot.missing
+        has_no_vote = paper.member in application.ballot.missing
         if has_no_vote:
             why = gettext("This link has been used. Log in to vote, or open the link in the latest email.")
         else:

@@ -1,4 +1,4 @@
-"""Forms for a founder's voter: the vote, a recusal, and an objection to a recorded vote."""
+"""Forms for a member's voter: the vote, a recusal, and an objection to a recorded vote."""
 
 from collections.abc import Mapping, Sequence
 from copy import deepcopy
@@ -42,10 +42,10 @@ def read_answer(data: Mapping[str, object], decisions: Sequence[Decision]) -> An
 
 
 class BallotForm(Prompts, forms.Form):
-    """A founder's vote and comment.
+    """A member's vote and comment.
 
-    If another voter of the founder has voted since the page was opened, the form is rejected once with a warning.
-    `earlier` is the founder's existing vote, and `person` is the user who submits the form.
+    If another voter of the member has voted since the page was opened, the form is rejected once with a warning.
+    `earlier` is the member's existing vote, and `person` is the user who submits the form.
     """
 
     prompts = {"choice": _("Choose for, against or abstain.")}
@@ -73,7 +73,7 @@ class BallotForm(Prompts, forms.Form):
         decisions: Sequence[Decision] = (),
         **kwargs: Any,
     ) -> None:
-        """Prefill the form from the founder's `earlier` vote, if any. `person` is the user who is voting."""
+        """Prefill the form from the member's `earlier` vote, if any. `person` is the user who is voting."""
         super().__init__(*args, **kwargs)
         ask_each_decision(self, decisions)
         self.decisions = decisions
@@ -93,7 +93,7 @@ class BallotForm(Prompts, forms.Form):
         return list(zip(fields, majorities, strict=True))
 
     def clean(self) -> dict[str, Any]:
-        """Reject the form once if another voter of the same founder has voted since the page was opened.
+        """Reject the form once if another voter of the same member has voted since the page was opened.
 
         Submitting the form again replaces that vote.
         """
@@ -138,7 +138,7 @@ class RecusalForm(Prompts, forms.Form):
 
 
 class ObjectionForm(Prompts, forms.Form):
-    """A founder's objection to the vote that the coordinator recorded for it."""
+    """A member's objection to the vote that the coordinator recorded for it."""
 
     prompts = {"objection": _("Describe what is wrong with the recorded vote.")}
 

@@ -15,7 +15,7 @@ from applications.ballot.forms import BallotForm, ObjectionForm
 from applications.double_roles import is_result_hidden
 from applications.exceptions import Refused
 from applications.models import Application, Ballot, Question, Status, Subject, Vote
-from applications.models.ballot import FoundersVote
+from applications.models.ballot import Stand
 from applications.procedures import procedure_of
 from applications.vote_links import VoteLink
 from cluster_portal.base.requests.emailed_links import (
@@ -24,13 +24,13 @@ from cluster_portal.base.requests.emailed_links import (
 from cluster_portal.base.requests.rate_limits import HOUR, count_and_check_limit
 from members.models import Member, User
 
-# The rate limit on how often one founder may vote, recuse itself or withdraw on one ballot.
+# The rate limit on how often one member may vote, recuse itself or withdraw on one ballot.
 BALLOT_ACTIONS_PER_HOUR = 10
 
 
 @dataclass
 class BallotPaper:
-    """One voter's ballot paper: the subject, the user, and the founder (on a question, any member) they act for.
+    """One voter's ballot paper: the subject, the user, and the member that they act for.
 
     `link` and `link_reference` are set if the user came by an emailed link instead of logging in. `forms` has the forms
     that replace the empty ones on the page, by the name of their context variable.
@@ -38,7 +38,7 @@ class BallotPaper:
 
     subject: Subject
     person: User
-    founder: Member
+    member: Member
     link: VoteLink | None = None
     link_reference: str = ""
     forms: dict[str, Form] = field(default_factory=dict)
@@ -50,7 +50,7 @@ class BallotPaper:
         if self.link:
             return reverse("ballots:link", args=[self.link_reference])
         if isinstance(self.subject, Question):
-            return reverse(f"ballots:question-{name or 'vote'}", args=[self.subject.pk, self.founder.pk])
+            return reverse(f"ballots:question-{name or 'vote'}", args=[self.subject.pk, self.member.pk])
         return reverse(f"ballots:{name or 'detail'}", args=[self.subject.pk])
 
     @property
@@ -68,14 +68,14 @@ class BallotPaper:
         """
         if not self.link:
             return redirect(self.url())
-        link = VoteLink.make(self.subject.ballot, self.founder, self.person, after=timezone.now())
+        link = VoteLink.make(self.subject.ballot, self.member, self.person, after=timezone.now())
         return redirect_with_new_token(request, "ballots:link", link.token)
 
     @property
     def own_vote(self) -> Vote | None:
-        """Return the vote that the founder cast itself, or None. A vote recorded by the coordinator is ignored."""
+        """Return the vote that the member cast itself, or None. A vote recorded by the coordinator is ignored."""
         cast = self.subject.ballot.votes.exclude(manner=Vote.Manner.RECORDED)
-        return cast.filter(founder=self.founder).first()
+        return cast.filter(founder=self.member).first()
 
     @property
     def is_open(self) -> bool:
@@ -83,11 +83,11 @@ class BallotPaper:
 
     @cached_property
     def hides_result(self) -> bool:
-        """Whether the voter acts for the applicant, and so may see only their own founder's vote."""
+        """Whether the voter acts for the applicant, and so may see only their own member's vote."""
         return isinstance(self.subject, Application) and is_result_hidden(self.person, self.subject)
 
-    def build_context(self, request: HttpRequest, mine: FoundersVote, *, has_forms: bool) -> dict[str, object]:
-        """Return the template variables of the forms. `mine` is the founder's stand, as the page shows it."""
+    def build_context(self, request: HttpRequest, mine: Stand, *, has_forms: bool) -> dict[str, object]:
+        """Return the template variables of the forms. `mine` is the member's stand, as the page shows it."""
         own_vote = None
         if mine.vote and not mine.vote.is_recorded:
             own_vote = mine.vote
@@ -97,7 +97,7 @@ class BallotPaper:
             typed = posted_free_text(request)
         return {
             "paper": self,
-            "founder": self.founder,
+            "founder": self.member,
             "mine": mine,
             "has_forms": has_forms,
             "has_voted": own_vote is not None,
@@ -109,11 +109,11 @@ class BallotPaper:
         }
 
     def count_against_rate_limit(self) -> None:
-        """Count one action against the founder's hourly rate limit, and raise Refused if the limit is exceeded.
+        """Count one action against the member's hourly rate limit, and raise Refused if the limit is exceeded.
 
         The limit exists because every action sends emails to other people.
         """
-        key = f"{self.subject.ballot.pk} {self.founder.pk}"
+        key = f"{self.subject.ballot.pk} {self.member.pk}"
         if not count_and_check_limit("steps on a ballot", key, amount=BALLOT_ACTIONS_PER_HOUR, seconds=HOUR):
             raise Refused(
                 gettext("Your organisation has changed its vote too often. Wait an hour, then cast your final vote.")
@@ -122,14 +122,14 @@ class BallotPaper:
     def check_may_act(self, may: Callable[[Ballot, User, VoteLink | None, Member], object]) -> None:
         """Check that the user may act on the ballot now, and raise Refused or a subclass of it otherwise.
 
-        Raise VotingClosed if voting has ended. Then call `may` with the ballot, user, link and founder. It is
-        the check for one action, such as `voting.require_founder_able_to_vote`, and raises if that action is not
+        Raise VotingClosed if voting has ended. Then call `may` with the ballot, user, link and member. It is
+        the check for one action, such as `voting.require_member_able_to_vote`, and raises if that action is not
         allowed. Views call this before validating their form, so that the user sees such a refusal whatever the form
         contains.
         """
         if not self.is_open:
             raise procedure_of(self.subject).closed_error()
-        may(self.subject.ballot, self.person, self.link, self.founder)
+        may(self.subject.ballot, self.person, self.link, self.member)
 
 
 def posted_free_text(request: HttpRequest) -> str:

@@ -51,7 +51,7 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person, decisions=decisions)
     paper.forms["form"] = form
     try:
-        paper.check_may_act(voting.require_founder_able_to_vote)
+        paper.check_may_act(voting.require_member_able_to_vote)
         if form.is_valid():
             choice = read_answer(form.cleaned_data, decisions)
             comment = form.cleaned_data["comment"]
@@ -59,7 +59,7 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
             # Sending the same vote again must not restart the other founders' time to object.
             if earlier is None or earlier.answer != choice or earlier.comment != comment:
                 paper.count_against_rate_limit()
-                voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
+                voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.member)
             messages.success(request, _vote_success_message(choice))
             closed = Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first()
             # Several decisions have no one outcome, and the next page gives their results.
@@ -104,7 +104,7 @@ def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     form = RecusalForm(request.POST)
     paper.forms["recusal_form"] = form
     try:
-        paper.check_may_act(voting.require_founder_able_to_vote)
+        paper.check_may_act(voting.require_member_able_to_vote)
         if form.is_valid():
             data = form.cleaned_data
             if not data["agreed"]:
@@ -127,7 +127,7 @@ def withdraw_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
         paper.check_may_act(voting.vote_or_recusal_to_withdraw)
         paper.count_against_rate_limit()
         voting.take_back(
-            paper.subject, paper.person, seen=request.POST.get("seen", ""), link=paper.link, member=paper.founder
+            paper.subject, paper.person, seen=request.POST.get("seen", ""), link=paper.link, member=paper.member
         )
         if isinstance(paper.subject, Question):
             messages.success(request, gettext("Your vote has been withdrawn. You can vote again until voting ends."))
@@ -153,7 +153,7 @@ def object_to_vote(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase
         paper.check_may_act(voting.vote_to_object_to)
         if form.is_valid():
             voting.object_to_vote(
-                paper.subject, paper.person, form.cleaned_data["objection"], link=paper.link, member=paper.founder
+                paper.subject, paper.person, form.cleaned_data["objection"], link=paper.link, member=paper.member
             )
             messages.success(request, gettext("The coordinator is being notified. The recorded vote no longer counts."))
             return paper.redirect_to_ballot(request)
@@ -202,7 +202,7 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
     paper.subject = application
     ballot = application.ballot
     stands = ballot.stands()
-    mine = ballot.stand_of(paper.founder)
+    mine = ballot.stand_of(paper.member)
     waits = voter_waiting_period_end(paper.person)
     has_forms = paper.is_open and not waits and not mine.recusal
     context: dict[str, object] = {
@@ -251,7 +251,7 @@ def serve_vote_scan_by_link(request: HttpRequest, paper: BallotPaper, scan_pk: i
     """Serve the scanned document of the founder's recorded vote to a voter who came by an emailed link."""
     if paper.hides_result:
         raise Http404
-    votes = Vote.objects.filter(founder=paper.founder, ballot=paper.subject.ballot)
+    votes = Vote.objects.filter(founder=paper.member, ballot=paper.subject.ballot)
     return attachment_response(request, get_object_or_404(Scan, pk=scan_pk, votes__in=votes))
 
 

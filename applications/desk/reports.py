@@ -50,11 +50,11 @@ def _founder_turnout_rows(year: int) -> list[ReportRow]:
     for ballot in ballots.prefetch_related("votes", "recusals", "entitled"):
         for stand in ballot.stands():
             if stand.state == "recused":
-                recused[stand.founder.pk] += 1
+                recused[stand.member.pk] += 1
             elif stand.is_counted:
-                voted[stand.founder.pk] += 1
+                voted[stand.member.pk] += 1
             else:
-                did_not_vote[stand.founder.pk] += 1
+                did_not_vote[stand.member.pk] += 1
 
     caveat = Coverage().caveat(year)
     rows = []

@@ -1,7 +1,5 @@
 """The ballot on an application or a question, and each entitled member's position in it.
 
-Released names call such a member a founder. On a question it can be any member.
-
 Only the workflow may change these rows. Database triggers reject any other write, even from psql, and any change to the
 history tables.
 """
@@ -36,44 +34,44 @@ if TYPE_CHECKING:
 Subject = Application | Question
 
 
-class FoundersVote:
-    """One founder's position on a ballot: its vote or its recusal, if any.
+class Stand:
+    """One member's position on a ballot: its vote or its recusal, if any.
 
     After a recusal `vote` is None. `earlier` always has the stored vote, even one that a recusal has set aside.
     """
 
-    def __init__(self, founder: Member, vote: Vote | None, recusal: Recusal | None) -> None:
-        """Store one founder's vote and recusal on a ballot. Either may be None.
+    def __init__(self, member: Member, vote: Vote | None, recusal: Recusal | None) -> None:
+        """Store one member's vote and recusal on a ballot. Either may be None.
 
         A recusal sets the vote aside, so `self.vote` is then None. `self.earlier` always has the given vote.
         """
-        self.founder = founder
+        self.member = member
         # A page can replace this with a name that tells the member from a namesake.
-        self.label = founder.name
+        self.label = member.name
         self.recusal = recusal
         self.earlier = vote
         self.vote = None if recusal else vote
 
     @property
     def is_counted(self) -> bool:
-        """Return whether the founder has a vote that is counted. A recusal or an objection cancels the vote."""
+        """Return whether the member has a vote that is counted. A recusal or an objection cancels the vote."""
         return self.vote is not None and self.vote.objected_at is None
 
     @property
     def has_voted_or_recused(self) -> bool:
-        """Return whether the founder voted or recused itself. A vote entered by the coordinator is ignored."""
+        """Return whether the member voted or recused itself. A vote entered by the coordinator is ignored."""
         return self.recusal is not None or (self.vote is not None and not self.vote.is_recorded)
 
     @property
     def is_recorded(self) -> bool:
-        """Return whether the counted vote was recorded by the coordinator, so the founder may still object to it."""
+        """Return whether the counted vote was recorded by the coordinator, so the member may still object to it."""
         return self.is_counted and self.vote is not None and self.vote.is_recorded
 
     @property
     def state(self) -> str:
-        """Return the founder's position on the ballot: "for", "against", "abstain", "recused", "objected" or "missing".
+        """Return the member's position on the ballot: "for", "against", "abstain", "recused", "objected" or "missing".
 
-        "objected" means that the founder disputes the vote that the coordinator recorded for it. "missing" means no
+        "objected" means that the member disputes the vote that the coordinator recorded for it. "missing" means no
         vote. A vote on several decisions is "answered".
         """
         if self.recusal:
@@ -121,7 +119,7 @@ class Ballot(models.Model):
     opened_at = models.DateTimeField(_("opened"))
     closes_at = models.DateTimeField(_("closes"))
     # This is set while the ballot is open but no missing vote can change the outcome. It marks the end of the time that
-    # the rule gives founders to object.
+    # the rule gives members to object.
     closes_early_at = models.DateTimeField(_("closes early"), null=True, blank=True)
     closed_at = models.DateTimeField(_("closed"), null=True, blank=True)
     outcome = models.CharField(_("outcome"), max_length=10, choices=Outcome, blank=True)
@@ -164,7 +162,7 @@ class Ballot(models.Model):
 
     @property
     def outcome_in_words(self) -> str:
-        """Return the translated outcome. If all founders recused themselves, say that instead of "no quorum"."""
+        """Return the translated outcome. If all members recused themselves, say that instead of "no quorum"."""
         if self.outcome == self.Outcome.INQUORATE and self.tally().all_recused:
             return gettext("all founders have recused themselves")
         return self.get_outcome_display()
@@ -178,7 +176,7 @@ class Ballot(models.Model):
     def ends_early(self) -> bool:
         """Return whether the ballot will close before its deadline because its result is already clear.
 
-        This is false if the time that founders have to change their votes lasts until the deadline, even though
+        This is false if the time that members have to change their votes lasts until the deadline, even though
         `closes_early_at` is then set.
         """
         return self.ends_at < self.closes_at
@@ -202,16 +200,14 @@ class Ballot(models.Model):
         """Return the date of the deadline in the portal's time zone. Voting closes at the end of that day."""
         return timezone.localtime(self.closes_at, timezone.get_default_timezone()).date()
 
-    def stands(self) -> list[FoundersVote]:
-        """Return one `FoundersVote` per founder on the ballot, with that founder's vote and recusal, if any.
+    def stands(self) -> list[Stand]:
+        """Return one `Stand` per member on the ballot, with that member's vote and recusal, if any.
 
         Each call queries the database, unless the ballot was prefetched with `Application.objects.with_ballot()`.
         """
         votes = {vote.founder_id: vote for vote in self.votes.all()}
         recusals = {recusal.founder_id: recusal for recusal in self.recusals.all()}
-        return [
-            FoundersVote(founder, votes.get(founder.pk), recusals.get(founder.pk)) for founder in self._electorate()
-        ]
+        return [Stand(member, votes.get(member.pk), recusals.get(member.pk)) for member in self._electorate()]
 
     def _electorate(self) -> models.QuerySet[Member]:
         """Return the entitled members. On a question, that includes one that was later found to be a mistake."""
@@ -220,28 +216,28 @@ class Ballot(models.Model):
         fields = ("number", "name", "legal_name", "company_code", "slug", "status", "is_founder", "merged_into")
         return Member.with_mistakes.filter(ballots=self).only(*fields, "language")
 
-    def stand_of(self, founder: Member) -> FoundersVote:
-        """Return the `FoundersVote` (vote or recusal) of this founder, which must be entitled to vote."""
-        return next(stand for stand in self.stands() if stand.founder == founder)
+    def stand_of(self, member: Member) -> Stand:
+        """Return the `Stand` (vote or recusal) of this member, which must be entitled to vote."""
+        return next(stand for stand in self.stands() if stand.member == member)
 
     @property
     def voting(self) -> list[Member]:
-        """Return the entitled founders that have not recused themselves. The quorum is a share of these."""
-        return [stand.founder for stand in self.stands() if not stand.recusal]
+        """Return the entitled members that have not recused themselves. The quorum is a share of these."""
+        return [stand.member for stand in self.stands() if not stand.recusal]
 
     @property
     def missing(self) -> list[Member]:
-        """Return the founders that have no counted vote and have not recused themselves."""
-        return [stand.founder for stand in self.stands() if stand.state in ("missing", "objected")]
+        """Return the members that have no counted vote and have not recused themselves."""
+        return [stand.member for stand in self.stands() if stand.state in ("missing", "objected")]
 
     @property
     def recordable(self) -> list[Member]:
-        """Return the founders for which the coordinator may record a vote from paper or a meeting.
+        """Return the members for which the coordinator may record a vote from paper or a meeting.
 
-        These are the active founders that have neither voted nor recused themselves directly.
+        These are the active members that have neither voted nor recused themselves directly.
         """
-        stands = [stand for stand in self.stands() if self._can_still_vote(stand.founder) and not stand.recusal]
-        return [stand.founder for stand in stands if stand.vote is None or stand.vote.is_recorded]
+        stands = [stand for stand in self.stands() if self._can_still_vote(stand.member) and not stand.recusal]
+        return [stand.member for stand in stands if stand.vote is None or stand.vote.is_recorded]
 
     def _can_still_vote(self, member: Member) -> bool:
         if self.question_id is None:
@@ -249,9 +245,9 @@ class Ballot(models.Model):
         return member.status == Member.Status.ACTIVE
 
     def new_voters(self) -> list[Representative]:
-        """Return the voters who gained the right to vote after the last email that asked founders to vote.
+        """Return the voters who gained the right to vote after the last email that asked members to vote.
 
-        Voters whose founder has already voted or recused itself are left out. The list is empty once the result is
+        Voters whose member has already voted or recused itself are left out. The list is empty once the result is
         clear or voting has ended.
         """
         now = timezone.now()
@@ -284,7 +280,7 @@ class Ballot(models.Model):
         """Count the votes cast so far, and work out whether the outcome can still change.
 
         Votes that the coordinator entered from paper or a meeting are counted, but are not treated as final because
-        founders may object to them. With `settled`, they are treated as final.
+        members may object to them. With `settled`, they are treated as final.
 
         Of several decisions this counts the first, so use only its turnout and quorum, which they all share.
         """
@@ -296,7 +292,7 @@ class Ballot(models.Model):
         majorities = [decision["majority"] for decision in self.decisions] or [self.rule.threshold]
         return [self._count(stands, index, majority, settled) for index, majority in enumerate(majorities)]
 
-    def _count(self, stands: list[FoundersVote], index: int, majority: str, settled: bool) -> Tally:
+    def _count(self, stands: list[Stand], index: int, majority: str, settled: bool) -> Tally:
         final_states = []
         open_to_objection = []
         for stand in stands:
@@ -316,7 +312,7 @@ class Ballot(models.Model):
         )
 
     def objections_until(self) -> datetime | None:
-        """Return until when founders may still change or object to the votes and recusals made so far.
+        """Return until when members may still change or object to the votes and recusals made so far.
 
         Each vote or recusal starts a waiting period. The result is the end of the last one, but never later than the
         ballot's deadline. It is None if no period is running.
@@ -359,7 +355,7 @@ else:
 
 
 class Entitlement(EntitledThrough):
-    """A proxy that adds the workflow trigger to the table of entitled founders, which is fixed when voting opens."""
+    """A proxy that adds the workflow trigger to the table of entitled members, which is fixed when voting opens."""
 
     class Meta:
         proxy = True

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from applications.emails import find_recalled_calls, recipient_for_user, staff_recipients
 from applications.models import Question
-from applications.models.ballot import FoundersVote
+from applications.models.ballot import Stand
 from applications.questions.replies import reply_address_of
 from applications.questions.roll import VotingRight, voting_rights
 from applications.vote_links import VoteLink
@@ -107,10 +107,10 @@ def email_rights(
 
 
 def email_members(
-    question: Question, mail: str, stands: list[FoundersVote], *, without: Collection[str] = (), **about: object
+    question: Question, mail: str, stands: list[Stand], *, without: Collection[str] = (), **about: object
 ) -> None:
     """Tell the active members how the vote has ended, each with its own stand, through its people and its contact."""
-    members = [stand.founder for stand in stands]
+    members = [stand.member for stand in stands]
     rights = voting_rights(question, members)
     recipients = _witnesses_besides(rights, members)
     for right in rights:
@@ -118,7 +118,7 @@ def email_members(
     prefetch_related_objects([stand.vote for stand in stands if stand.vote], "voter")
     copies = []
     for stand in stands:
-        copies += _copies_for_member(question, stand.founder, recipients[stand.founder.pk], stand=stand)
+        copies += _copies_for_member(question, stand.member, recipients[stand.member.pk], stand=stand)
     _queue(question, mail, [copy for copy in copies if copy.recipient.email.lower() not in without], about)
 
 

@@ -134,10 +134,10 @@ def _describe_wait(context: Context) -> str:
 def _describe_own_vote(context: Context) -> str:
     stand = context["stand"]
     if stand.vote is None:
-        return gettext("“%(member)s” did not vote.") % {"member": stand.founder}
+        return gettext("“%(member)s” did not vote.") % {"member": stand.member}
     if not stand.is_counted:
-        return gettext("No vote of “%(member)s” was counted.") % {"member": stand.founder}
-    values = {"member": stand.founder, "choice": stand.vote.get_choice_display(), "person": stand.vote.voter}
+        return gettext("No vote of “%(member)s” was counted.") % {"member": stand.member}
+    values = {"member": stand.member, "choice": stand.vote.get_choice_display(), "person": stand.vote.voter}
     if stand.is_recorded:
         return gettext("The vote of “%(member)s”: %(choice)s. %(person)s recorded it from paper.") % values
     return gettext("The vote of “%(member)s”: %(choice)s. %(person)s cast it.") % values

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from applications.models import Question, Vote
-from applications.models.ballot import FoundersVote
+from applications.models.ballot import Stand
 from applications.questions.permissions import active_members_of, questions_of_representative
 from applications.questions.roll import rights_of
 from cluster_portal.base.requests.memo import cache_per_request
@@ -45,27 +45,27 @@ def own_questions(user: User) -> list[Question]:
     return list(questions_of_representative(user).select_related("ballot").defer("text").order_by(*OPEN_FIRST))
 
 
-def own_stands(user: User, questions: Sequence[Question]) -> dict[Question, list[FoundersVote]]:
+def own_stands(user: User, questions: Sequence[Question]) -> dict[Question, list[Stand]]:
     """Return for each question the stands of the entitled members in which the user has a role, in two queries."""
     by_ballot = {question.ballot.pk: question for question in questions}
     members = active_members_of(user).filter(ballots__in=by_ballot).only("name", "company_code", "number", "is_founder")
     entitled = list(members.annotate(ballot_pk=F("ballots")))
     cast = Vote.objects.filter(ballot__in=by_ballot, founder__in=entitled)
     votes = {(vote.ballot_id, vote.founder_id): vote for vote in cast}
-    stands: dict[Question, list[FoundersVote]] = {question: [] for question in questions}
+    stands: dict[Question, list[Stand]] = {question: [] for question in questions}
     names = distinct_names(list(set(entitled)))
     for member in entitled:
-        stand = FoundersVote(member, votes.get((member.ballot_pk, member.pk)), None)
+        stand = Stand(member, votes.get((member.ballot_pk, member.pk)), None)
         stand.label = names[member.pk]
         stands[by_ballot[member.ballot_pk]].append(stand)
     return stands
 
 
-def awaited_votes(user: User, stands: Mapping[Question, list[FoundersVote]]) -> list[AwaitedVote]:
+def awaited_votes(user: User, stands: Mapping[Question, list[Stand]]) -> list[AwaitedVote]:
     """Return the missing votes among the user's `own_stands` that are theirs to cast, the earliest deadline first."""
     awaited = []
     for question, own in stands.items():
-        missing = {stand.founder: stand.label for stand in own if not stand.is_counted}
+        missing = {stand.member: stand.label for stand in own if not stand.is_counted}
         if not missing or not question.is_open:
             continue
         for right in rights_of(user, question):

@@ -5,7 +5,7 @@ from django.shortcuts import render
 
 from applications.ballot.paper import BallotPaper
 from applications.models import Question
-from applications.models.ballot import FoundersVote
+from applications.models.ballot import Stand
 from applications.questions.agenda import count_decisions, number_decisions
 from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
@@ -25,9 +25,9 @@ def render_question_page(
     """
     ballot = question.ballot
     stands = ballot.stands()
-    names = distinct_names([stand.founder for stand in stands])
+    names = distinct_names([stand.member for stand in stands])
     for stand in stands:
-        stand.label = names[stand.founder.pk]
+        stand.label = names[stand.member.pk]
     counts = count_decisions(ballot) if ballot.closed_at else []
     context: dict[str, object] = {
         "question": question,
@@ -51,23 +51,23 @@ def render_question_page(
 
 
 def _paper_context(
-    request: HttpRequest, question: Question, paper: BallotPaper, stands: list[FoundersVote]
+    request: HttpRequest, question: Question, paper: BallotPaper, stands: list[Stand]
 ) -> dict[str, object]:
     """Return the member's stand, who casts its vote, and the stands of the person's other members."""
     rights = []
     if question.is_open:
-        rights = voting_rights(question, [paper.founder])
+        rights = voting_rights(question, [paper.member])
     right = next((one for one in rights if one.role.user == paper.person), None)
-    mine = next(stand for stand in stands if stand.founder == paper.founder)
+    mine = next(stand for stand in stands if stand.member == paper.member)
     context = paper.build_context(request, mine, has_forms=right is not None and right.may_vote)
     context["right"] = right
     context["voters"] = [str(one.role.user) for one in rights if not one.is_self_appointed]
     if paper.link is None:
-        other_pks = set(active_members_of(paper.person).exclude(pk=paper.founder.pk).values_list("pk", flat=True))
-        context["other_stands"] = [stand for stand in stands if stand.founder.pk in other_pks]
+        other_pks = set(active_members_of(paper.person).exclude(pk=paper.member.pk).values_list("pk", flat=True))
+        context["other_stands"] = [stand for stand in stands if stand.member.pk in other_pks]
     else:
         roles = voting_roles().filter(user=paper.person, member__ballots=question.ballot)
-        context["votes_for_others"] = roles.exclude(member=paper.founder).exists()
+        context["votes_for_others"] = roles.exclude(member=paper.member).exists()
     if context["has_voted"]:
         context |= _other_questions_context(request, question, paper.person)
     return context

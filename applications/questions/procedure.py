@@ -133,7 +133,7 @@ class QuestionProcedure(Procedure):
         uncalled = [right for right in rights if right.may_vote and not right.entry.is_called]
         if uncalled:
             # Those who find a paper vote in their member's name are called too, so that they can check it.
-            has_voted = {stand.founder.pk for stand in question.ballot.stands() if stand.has_voted_or_recused}
+            has_voted = {stand.member.pk for stand in question.ballot.stands() if stand.has_voted_or_recused}
             emails.call_new_representatives(question, [one for one in uncalled if one.role.member_id not in has_voted])
             question.roll.filter(pk__in=[right.entry.pk for right in uncalled]).update(is_called=True)
         has_repeated = emails.repeat_recalled_calls(question, rights)

@@ -29,18 +29,18 @@ def refuse_ended_link(request: HttpRequest, paper: BallotPaper, link: VoteLink) 
     """Return the page that says that the link is used or the vote has ended, or None if the link still works."""
     ballot = paper.subject.ballot
     question = require_not_none(ballot.question)
-    context: dict[str, object] = {"question": question, "founder": paper.founder}
+    context: dict[str, object] = {"question": question, "founder": paper.member}
     if not paper.is_open:
         context["why"] = describe_outcome(question) or _("The time to vote is over; the result is not here yet.")
         if ballot.closed_at:
             context["tally"] = ballot.tally()
             context["decisions"] = number_decisions(question, count_decisions(ballot))
         next_vote = question.next_vote
-        if next_vote and next_vote.ballot.entitled.contains(paper.founder):
+        if next_vote and next_vote.ballot.entitled.contains(paper.member):
             context["next_vote"] = next_vote
     elif not link.is_spent(ballot):
         return None
-    elif ballot.votes.filter(founder=paper.founder, objected_at=None).exists():
+    elif ballot.votes.filter(founder=paper.member, objected_at=None).exists():
         context["why"] = _("Your organisation has voted, so this link has been used.")
     else:
         context["why"] = _("This link has been used, and your organisation has no vote recorded now.")
@@ -57,11 +57,11 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
         return ""
     since = timezone.now() - SECOND_PRESS_WITHIN
     ballot = paper.subject.ballot
-    vote = ballot.votes.filter(founder=paper.founder).first()
+    vote = ballot.votes.filter(founder=paper.member).first()
     choice = read_answer(request.POST, ballot.decisions)
     words = posted_free_text(request).split()
     if vote is None:
-        earlier = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.founder.pk)
+        earlier = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.member.pk)
         if not choice and not words and request.POST.get("seen") in [one.cast_at.isoformat() for one in earlier]:
             return _("The vote has been withdrawn.")
     elif vote.is_recorded:

@@ -36,7 +36,7 @@ def question_page(request: HttpRequest, pk: int) -> HttpResponseBase:
     question = _readable_question_or_404(request, pk)
     user = logged_in_user_or_403(request)
     stands = own_stands(user, [question])
-    members = [stand.founder for stand in stands[question]]
+    members = [stand.member for stand in stands[question]]
     if not members:
         return render_question_page(request, question, None)
     member = members[0]

@@ -1,7 +1,4 @@
-"""Verbs that run a ballot: opening, reminding, extending, reopening and closing it.
-
-A verb with `BALLOT_SUBJECTS` also takes a question as its `application`, because released arguments keep their names.
-"""
+"""Verbs that run a ballot: opening, reminding, extending, reopening and closing it."""
 
 from datetime import date, datetime, timedelta
 

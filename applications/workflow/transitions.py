@@ -39,7 +39,7 @@ class Actor(Enum):
     APPLICANT = "the applicant"
     COORDINATOR = "the coordinator"
     CLOCK = "the scheduled task"
-    # The verb itself checks that the founder is entitled to vote. See `voting._require_entitled_founder`.
+    # The verb itself checks that the founder is entitled to vote. See `voting._require_entitled_member`.
     VOTER = "a founder's voter"
 
 

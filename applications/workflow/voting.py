@@ -1,8 +1,7 @@
-"""Verbs for a founder's vote: casting, recusing, withdrawing, recording from paper, and objecting to a record.
+"""Verbs for a member's vote: casting, recusing, withdrawing, recording from paper, and objecting to a record.
 
-A verb with `BALLOT_SUBJECTS` also takes a question as its `application`, because released arguments keep their names.
-On a question, the "founder" is any entitled member. A person can vote for several of those, and then says for which one
-with `member`, or with the emailed link.
+On a question, a person can vote for several members, and then says for which one with `member`, or with the emailed
+link.
 """
 
 from collections.abc import Collection, Mapping
@@ -41,18 +40,18 @@ def cast_vote(
     link: VoteLink | None = None,
     member: Member | None = None,
 ) -> Vote:
-    """Cast or change a founder's vote. `by` is the user who votes for that founder.
+    """Cast or change a member's vote. `by` is the user who votes for that member.
 
-    The founder's voters are emailed a receipt. If the vote decides the result, the ballot closes early, either at once
+    The member's voters are emailed a receipt. If the vote decides the result, the ballot closes early, either at once
     or after the time to object. `link` is the emailed link that the user came by, if any. Raise NotEntitled, LinkSpent
     or VotingClosed if the user cannot vote.
     """
     ballot = subject.ballot
-    founder = require_founder_able_to_vote(ballot, by, link, member)
+    member = require_member_able_to_vote(ballot, by, link, member)
     _check_answer(ballot, choice, Vote.CAST, _("Choose for, against or abstain."))
-    vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
+    vote = write_vote(ballot, member, by, choice, _voting_manner(link), comment=comment.strip())
     update_early_closing(subject, ballot)
-    send_receipt(subject, founder, by, link)
+    send_receipt(subject, member, by, link)
     return vote
 
 
@@ -77,7 +76,7 @@ def _voting_manner(link: VoteLink | None) -> Vote.Manner:
 
 def write_vote(
     ballot: Ballot,
-    founder: Member,
+    member: Member,
     by: User,
     choice: Answer,
     manner: str,
@@ -87,7 +86,7 @@ def write_vote(
     reference: str = "",
     scan: Scan | None = None,
 ) -> Vote:
-    """Save the founder's vote, overwriting every field of an earlier vote, including any objection to it."""
+    """Save the member's vote, overwriting every field of an earlier vote, including any objection to it."""
     values = {
         "voter": by,
         **_answer_columns(choice),
@@ -100,7 +99,7 @@ def write_vote(
         "objected_at": None,
         "objection": "",
     }
-    vote, _created = Vote.objects.update_or_create(ballot=ballot, founder=founder, defaults=values)
+    vote, _created = Vote.objects.update_or_create(ballot=ballot, founder=member, defaults=values)
     return vote
 
 
@@ -115,7 +114,7 @@ def recuse(
     conflict and is required if `interest` is "other". `link` is the emailed link that the user came by, if any.
     """
     ballot = application.ballot
-    founder = require_founder_able_to_vote(ballot, by, link)
+    founder = require_member_able_to_vote(ballot, by, link)
     if interest not in Recusal.Interest.values:
         raise Refused(_("Choose the reason for recusal."))
     if interest == Recusal.Interest.OTHER:
@@ -139,16 +138,16 @@ def recuse(
 def take_back(
     subject: Subject, by: User, *, seen: str = "", link: VoteLink | None = None, member: Member | None = None
 ) -> None:
-    """Withdraw the recusal, or else the vote, of the founder that the user `by` votes for.
+    """Withdraw the recusal, or else the vote, of the member that the user `by` votes for.
 
-    After a recusal is withdrawn, an earlier vote counts again. The staff are notified, and the founder's voters get a
+    After a recusal is withdrawn, an earlier vote counts again. The staff are notified, and the member's voters get a
     receipt. `seen` is the ISO timestamp of the recusal or vote that the page showed. Refused is raised if it does not
     match, so a double click cannot withdraw the earlier vote as well.
 
-    An emailed link can be forwarded, so a founder must be able to undo what somebody else did with it.
+    An emailed link can be forwarded, so a member must be able to undo what somebody else did with it.
     """
     ballot = subject.ballot
-    founder, said = vote_or_recusal_to_withdraw(ballot, by, link, member)
+    member, said = vote_or_recusal_to_withdraw(ballot, by, link, member)
     if isinstance(said, Recusal):
         said_at = said.declared_at
     else:
@@ -162,24 +161,24 @@ def take_back(
     procedure_of(subject).email_staff("taken_back", said=said, by=by)
     said.delete()
     update_early_closing(subject, ballot)
-    send_receipt(subject, founder, by, link, taken_back=said)
+    send_receipt(subject, member, by, link, taken_back=said)
 
 
 def vote_or_recusal_to_withdraw(
     ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None
 ) -> tuple[Member, Recusal | Vote]:
-    """Return (founder, record to withdraw) for the founder that the user `by` votes for.
+    """Return (member, record to withdraw) for the member that the user `by` votes for.
 
-    The record is the founder's recusal if it has one, and otherwise the vote that it cast itself. Raise Refused if
+    The record is the member's recusal if it has one, and otherwise the vote that it cast itself. Raise Refused if
     there is neither, and NotEntitled, LinkSpent or VotingClosed if the user may not act on the ballot.
     """
-    founder = _require_entitled_founder(ballot, by, link, member)
-    recusal = ballot.recusals.filter(founder=founder).first()
-    vote = ballot.votes.filter(founder=founder).exclude(manner=Vote.Manner.RECORDED).first()
+    member = _require_entitled_member(ballot, by, link, member)
+    recusal = ballot.recusals.filter(founder=member).first()
+    vote = ballot.votes.filter(founder=member).exclude(manner=Vote.Manner.RECORDED).first()
     if recusal:
-        return founder, recusal
+        return member, recusal
     if vote:
-        return founder, vote
+        return member, vote
     if ballot.question_id:
         raise Refused(_("There is nothing to withdraw: your organisation has not voted in the portal."))
     raise Refused(_("There is nothing to withdraw: your organisation has neither voted nor recused itself."))
@@ -212,13 +211,13 @@ def record_votes(
     reference: str,
     scan: tuple[str, str, ContentFile] | None = None,
 ) -> list[Vote]:
-    """Record votes that founders cast on paper or at a meeting, and return the new or changed votes.
+    """Record votes that members cast on paper or at a meeting, and return the new or changed votes.
 
-    Either all votes are saved or none. The voters of each founder are notified and may object until the ballot closes.
+    Either all votes are saved or none. The voters of each member are notified and may object until the ballot closes.
     Recorded votes count, but they do not close the ballot early.
 
     `reference` says where the paper or the minutes can be found. `scan` is an upload that
-    `cluster_portal/base/uploads/attachments.py` has checked. Raise Refused for a founder that is not in
+    `cluster_portal/base/uploads/attachments.py` has checked. Raise Refused for a member that is not in
     `Ballot.recordable`, for example because it has voted itself.
     """
     ballot = subject.ballot
@@ -239,17 +238,17 @@ def record_votes(
         document = Scan(ballot=ballot)
         document.keep(*scan)
     new_votes = []
-    for founder, choice in choices.items():
-        if founder not in recordable:
-            raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
+    for member, choice in choices.items():
+        if member not in recordable:
+            raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": member})
         _check_answer(ballot, choice, procedure_of(subject).recordable_choices, _("Choose how the founder voted."))
         same_vote = earlier_votes.filter(
-            founder=founder, objected_at=None, decided_on=decided_on, reference=reference, **_answer_columns(choice)
+            founder=member, objected_at=None, decided_on=decided_on, reference=reference, **_answer_columns(choice)
         ).first()
         if same_vote is None:
             vote = write_vote(
                 ballot,
-                founder,
+                member,
                 by,
                 choice,
                 Vote.Manner.RECORDED,
@@ -263,7 +262,7 @@ def record_votes(
     if not new_votes and not scan:
         raise Refused(_("These votes are recorded already. Nothing was changed."))
     if ballot.closes_early_at and new_votes:
-        # Postpone the early closing, so that these founders also have time to object.
+        # Postpone the early closing, so that these members also have time to object.
         update_early_closing(subject, ballot)
     for vote in new_votes:
         procedure_of(subject).email_voters("vote_recorded", [vote.founder], vote=vote)
@@ -274,9 +273,9 @@ def record_votes(
 def object_to_vote(
     subject: Subject, by: User, objection: str, *, link: VoteLink | None = None, member: Member | None = None
 ) -> Vote:
-    """Dispute the vote that the coordinator entered for a founder from paper or a meeting.
+    """Dispute the vote that the coordinator entered for a member from paper or a meeting.
 
-    `by` is the user who votes for that founder. The vote stops counting, and the coordinator's staff are notified.
+    `by` is the user who votes for that member. The vote stops counting, and the coordinator's staff are notified.
     """
     vote = vote_to_object_to(subject.ballot, by, link, member)
     objection = require_non_blank_text(objection, _("Describe what is wrong with the recorded vote."))
@@ -286,9 +285,9 @@ def object_to_vote(
 
 
 def send_receipt(
-    subject: Subject, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
+    subject: Subject, member: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
-    """Email the founder's voters a confirmation that its vote or recusal was saved or withdrawn.
+    """Email the member's voters a confirmation that its vote or recusal was saved or withdrawn.
 
     `taken_back` is the withdrawn vote or recusal, if any. On an admission, the acting user `by` is emailed only if they
     came by an emailed `link`, because somebody else may have used that link. No receipt is sent if the ballot has
@@ -296,21 +295,21 @@ def send_receipt(
     """
     if subject.ballot.closed_at:
         return
-    stand = subject.ballot.stand_of(founder)
+    stand = subject.ballot.stand_of(member)
     email_name = "vote_receipt"
     if taken_back and not stand.recusal and not stand.is_counted:
         email_name = "vote_withdrawn"
     procedure = procedure_of(subject)
     without = None if link or procedure.always_sends_receipt else by
     procedure.email_voters(
-        email_name, [founder], without=without, after=timezone.now(), stand=stand, said=taken_back, by=by
+        email_name, [member], without=without, after=timezone.now(), stand=stand, said=taken_back, by=by
     )
 
 
-def _require_entitled_founder(ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None) -> Member:
-    """Return the founder that the user `by` votes for, after checking that the user may act on the ballot now.
+def _require_entitled_member(ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None) -> Member:
+    """Return the member that the user `by` votes for, after checking that the user may act on the ballot now.
 
-    Raise NotEntitled if the user does not vote for a founder on this ballot, or is a new voter who must still wait.
+    Raise NotEntitled if the user does not vote for a member on this ballot, or is a new voter who must still wait.
     Raise LinkSpent if the emailed `link` is used up or somebody else's, and VotingClosed if voting has ended.
     """
     procedure = procedure_of(ballot.subject)
@@ -318,39 +317,39 @@ def _require_entitled_founder(ballot: Ballot, by: User, link: VoteLink | None, m
     if member:
         member_pk = member.pk
     elif link:
-        member_pk = link.founder_id
-    founder = procedure.require_voting_member(by, member_pk)
-    if link and (link.person_id != by.pk or link.founder_id != founder.pk or link.is_spent(ballot)):
+        member_pk = link.member_id
+    member = procedure.require_voting_member(by, member_pk)
+    if link and (link.person_id != by.pk or link.member_id != member.pk or link.is_spent(ballot)):
         raise LinkSpent
-    if link and not procedure.accepts_link(by, founder.pk, link.made_at):
+    if link and not procedure.accepts_link(by, member.pk, link.made_at):
         raise LinkSpent
     if ballot.is_over:
         raise procedure.closed_error()
-    return founder
+    return member
 
 
-def require_founder_able_to_vote(
+def require_member_able_to_vote(
     ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None
 ) -> Member:
-    """Return the founder that the user `by` votes for, after checking that the user may cast its vote now.
+    """Return the member that the user `by` votes for, after checking that the user may cast its vote now.
 
-    Raise NotEntitled if the user may not vote on this ballot or the founder has recused itself. Raise LinkSpent if the
+    Raise NotEntitled if the user may not vote on this ballot or the member has recused itself. Raise LinkSpent if the
     emailed `link` is not valid any more, and VotingClosed if voting has ended.
     """
-    founder = _require_entitled_founder(ballot, by, link, member)
-    if ballot.recusals.filter(founder=founder).exists():
+    member = _require_entitled_member(ballot, by, link, member)
+    if ballot.recusals.filter(founder=member).exists():
         raise NotEntitled(_("Your organisation has recused itself from this decision."))
-    return founder
+    return member
 
 
 def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None) -> Vote:
-    """Return the vote that the coordinator entered for a founder, so that its voter `by` can object to it.
+    """Return the vote that the coordinator entered for a member, so that its voter `by` can object to it.
 
-    Raise Refused if there is none or the founder has already objected. Raise NotEntitled, LinkSpent or VotingClosed if
+    Raise Refused if there is none or the member has already objected. Raise NotEntitled, LinkSpent or VotingClosed if
     the user may not vote now.
     """
-    founder = require_founder_able_to_vote(ballot, by, link, member)
-    vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()
+    member = require_member_able_to_vote(ballot, by, link, member)
+    vote = ballot.votes.filter(founder=member, manner=Vote.Manner.RECORDED, objected_at=None).first()
     if vote is None:
         raise Refused(_("There is no recorded vote to object to."))
     return vote

@@ -51,7 +51,7 @@ def test_a_page_that_was_open_for_too_long_says_that_nothing_was_saved(client, l
 
 def test_a_link_is_read_as_it_was_made(link, founders):
     read = require_not_none(VoteLink.from_token(link.token))
-    assert (read.ballot_id, read.round, read.founder_id, read.person_id) == (
+    assert (read.ballot_id, read.round, read.member_id, read.person_id) == (
         link.ballot_id,
         1,
         founders[0].pk,

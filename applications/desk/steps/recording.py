@@ -13,7 +13,7 @@ from applications import emails
 from applications.desk.steps.ballot import describe_other_way
 from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.models import Application, Ballot, Vote
-from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
+from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, Stand
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.locality import is_trial_without_email
@@ -63,7 +63,7 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
         self.fields["scan"].help_text = gettext(
             "PDF, picture or e-signed document, at most %(size)s. The coordinator and the founders can open it."
         ) % {"size": format_size_limit()}
-        self.stands: list[FoundersVote] = []
+        self.stands: list[Stand] = []
         # A stale page may be submitted for an application that has no ballot.
         if hasattr(self.record, "ballot"):
             self.stands = self.record.ballot.stands()
@@ -71,31 +71,31 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
 
     def add_vote_fields(self, recordable: list[Member]) -> None:
         for stand in self.stands:
-            if stand.founder not in recordable:
+            if stand.member not in recordable:
                 continue
             empty_label = gettext("leave it") if stand.vote else pgettext("founder", "was not there")
-            self.fields[vote_field_name(stand.founder)] = forms.ChoiceField(
-                label=str(stand.founder),
+            self.fields[vote_field_name(stand.member)] = forms.ChoiceField(
+                label=str(stand.member),
                 choices=[*Vote.Choice.choices, ("", empty_label)],
                 required=False,
                 widget=forms.RadioSelect,
             )
 
     @property
-    def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
+    def lines(self) -> Iterator[tuple[Stand, forms.BoundField | None, str]]:
         """Yield (current vote, form field, warning) for each founder on the ballot, as the rows of the page's table.
 
         The field is None if no vote can be recorded for the founder. The warning says why an email may not reach the
         founder's voters, and is otherwise empty.
         """
-        voter_emails: dict[Member, list[str]] = {stand.founder: [] for stand in self.stands}
+        voter_emails: dict[Member, list[str]] = {stand.member: [] for stand in self.stands}
         for role in emails.voting_representatives(voter_emails):
             voter_emails[role.member].append(role.user.email.lower())
         undeliverable = set(BadAddress.objects.values_list("address", flat=True))
         for stand in self.stands:
-            name = vote_field_name(stand.founder)
+            name = vote_field_name(stand.member)
             if name in self.fields:
-                yield stand, self[name], _unreachable_voters_warning(voter_emails[stand.founder], undeliverable)
+                yield stand, self[name], _unreachable_voters_warning(voter_emails[stand.member], undeliverable)
             else:
                 yield stand, None, ""
 
@@ -109,9 +109,9 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
         data = self.cleaned_data
         choices = {}
         for stand in self.stands:
-            choice = data.get(vote_field_name(stand.founder))
+            choice = data.get(vote_field_name(stand.member))
             if choice:
-                choices[stand.founder] = choice
+                choices[stand.member] = choice
         if not choices:
             self.add_error(None, gettext("Choose how at least one founder voted."))
         day = data.get("decided_on")

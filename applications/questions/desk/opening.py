@@ -145,7 +145,7 @@ class OpenQuestion(OpeningStep):
         sentences = [cancelled % self.form.cleaned_data]
         if voted := self.corrects.ballot.tally().voted:
             sentences.append(gettext("Votes that will not count: %(count)d.") % {"count": voted})
-        on_paper = [str(stand.founder) for stand in self.corrects.ballot.stands() if stand.is_recorded]
+        on_paper = [str(stand.member) for stand in self.corrects.ballot.stands() if stand.is_recorded]
         if on_paper:
             sentence = gettext("Those who voted on paper must sign a new ballot paper: %(members)s.")
             sentences.append(sentence % {"members": "; ".join(on_paper)})

@@ -13,7 +13,7 @@ from applications.ballot.forms import ask_each_decision, choice_field_names, rea
 from applications.desk.steps.recording import StepFromPaper
 from applications.exceptions import Refused
 from applications.models import Question, Vote, VoteHistory
-from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
+from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, Stand
 from applications.models.vote import describe_answer
 from applications.procedures import procedure_of
 from applications.questions import workflow
@@ -25,9 +25,9 @@ from members.models import Member, User
 from members.namesakes import name_with_code
 
 
-def _label_stand(stand: FoundersVote) -> str:
+def _label_stand(stand: Stand) -> str:
     """Name the member with what tells it from a namesake on paper, and with the vote that is recorded for it."""
-    label = name_with_code(stand.founder)
+    label = name_with_code(stand.member)
     if stand.vote is None:
         return label
     if stand.vote.objected_at:
@@ -50,11 +50,11 @@ class PaperVoteStep(QuestionStep):
 
     def __init__(self, *args: object, record: Question, **kwargs: object) -> None:
         super().__init__(*args, record=record, **kwargs)
-        self.stands = {str(stand.founder.pk): stand for stand in self.list_offered_stands()}
+        self.stands = {str(stand.member.pk): stand for stand in self.list_offered_stands()}
         choices = [(pk, _label_stand(stand)) for pk, stand in self.stands.items()]
         cast(forms.ChoiceField, self.fields["member"]).choices = [("", gettext("Choose")), *choices]
 
-    def list_offered_stands(self) -> list[FoundersVote]:
+    def list_offered_stands(self) -> list[Stand]:
         """Return the stands of the members that can be chosen."""
         raise NotImplementedError
 
@@ -63,7 +63,7 @@ class PaperVoteStep(QuestionStep):
         return str(VoteHistory.objects.filter(ballot=self.record.ballot, manner=Vote.Manner.RECORDED).count())
 
     def clean_member(self) -> Member:
-        return self.stands[self.cleaned_data["member"]].founder
+        return self.stands[self.cleaned_data["member"]].member
 
     def success_url(self) -> str:
         """Lead to the page of the overview that lists the member."""
@@ -93,9 +93,9 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
         limits = gettext("PDF, picture or e-signed document, at most %(size)s.")
         self.fields["scan"].help_text = limits % {"size": format_size_limit()}
 
-    def list_offered_stands(self) -> list[FoundersVote]:
+    def list_offered_stands(self) -> list[Stand]:
         recordable = set(self.record.ballot.recordable)
-        return [stand for stand in self.record.ballot.stands() if stand.founder in recordable]
+        return [stand for stand in self.record.ballot.stands() if stand.member in recordable]
 
     def clean_decided_on(self) -> date:
         """Show the workflow's refusal of a date beside its field."""
@@ -132,7 +132,7 @@ class RemovePaperVote(PaperVoteStep):
     verb = workflow.remove_paper_vote
     title = _("Remove a paper vote")
 
-    def list_offered_stands(self) -> list[FoundersVote]:
+    def list_offered_stands(self) -> list[Stand]:
         """Offer the members whose paper vote counts."""
         return [stand for stand in self.record.ballot.stands() if stand.is_recorded]
 
