@@ -24,6 +24,7 @@ from members.models import Member, Representative, User
 from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.markup import markup
+from tests.support.members.access import take_step
 from tests.support.members.accounts import confirm_access
 from tests.support.paths import CASES, TESTS
 from tests.support.processes import Inbox, smtp_server
@@ -116,10 +117,9 @@ class TestAPastedAddress:
         assert OutgoingMail.objects.get().to == clean_line(address)
 
     def test_is_a_person_at_the_desk(self, desk, address):
-        path = "/admin/members/user/add/"
-        assert desk.post(path, {"email": address, "language": "lt", **NO_ROWS}).status_code == 302
-        assert User.objects.filter(email=clean_line(address)).count() == 1
-        assert desk.post(path, {"email": clean_line(address), "language": "lt", **NO_ROWS}).status_code == 200
+        for name, typed in (("Alfa", address), ("Beta", clean_line(address))):
+            take_step(desk, factories.member(name), "add_person", email=typed, roles=["editor"])
+        assert User.objects.get(email=clean_line(address)).representations.count() == 2
 
     def test_is_found_at_the_desk(self, desk, address):
         factories.person(clean_line(address))

@@ -217,7 +217,7 @@ class PersonForm(EditForm):
         The question is a ValidationError, and submitting the form again confirms it.
         """
         cleaned = super().clean()
-        if self.instance.pk and cleaned.get("is_active") is False:
+        if cleaned.get("is_active") is False:
             roles = Representative.objects.filter(user=self.instance.pk)
             require_no_voter_confirmation(self.data, founders_losing_last_voter(roles.values_list("pk", flat=True)))
         return cleaned
@@ -228,7 +228,7 @@ class PersonForm(EditForm):
         The users table stays locked until the transaction ends.
         """
         email = self.cleaned_data["email"].lower()
-        # The lock stops two concurrent requests from adding the same person.
+        # The lock stops two concurrent requests from giving two accounts the same address.
         lock_table(User)
         if email != self.instance.email and users_with_address(email).exists():
             raise forms.ValidationError(gettext("There is already an account with this address."))

@@ -32,6 +32,7 @@ from members.tasks import forget_sessions
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.access import roles_in, take_step
 from tests.support.members.admin_forms import NO_PEOPLE, page, record
 from tests.support.processes import after
 
@@ -52,18 +53,12 @@ def person_data(user: User, **changes) -> dict:
 # People
 
 
-def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders):
-    roles = {
-        "representations-TOTAL_FORMS": 1,
-        "representations-INITIAL_FORMS": 0,
-        "representations-0-member": founders[0].pk,
-        "representations-0-role": "voter",
-    }
-    new = {"email": "Nauja@Example.org", "first_name": "Nauja", "last_name": "Balsuotoja", "language": "en", **roles}
-    assert desk.post(page("user_add"), new).status_code == 302
+def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client):
+    alfa = factories.member("Alfa", language="en")
+    take_step(desk, alfa, "add_person", email="Nauja@Example.org", name="Nauja Redaktorė", roles=["editor"])
     user = User.objects.get(email="nauja@example.org")
-    assert (user.has_usable_password(), user.is_staff, founder_user_votes_for(user)) == (False, False, founders[0])
-    mail = OutgoingMail.objects.get()
+    assert (user.has_usable_password(), user.is_staff, roles_in(alfa)) == (False, False, {(user.email, "editor")})
+    mail = OutgoingMail.objects.get(kind="account_made")
     assert (mail.to, mail.subject) == (
         "nauja@example.org",
         "An account in the cluster’s portal has been created for you",
@@ -79,7 +74,8 @@ def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders
 def test_an_address_that_somebody_has_is_refused_in_words(desk, address):
     somebody = factories.person("yra@example.org")
     EmailAddress.objects.create(user=somebody, email="antras@example.org", verified=True)
-    answer = desk.post(page("user_add"), {"email": address, "language": "lt", **NO_ROLES})
+    mistyped = User.objects.create_user("yar@example.org")
+    answer = desk.post(page("user_change", mistyped.pk), person_data(mistyped, email=address))
     assert "Šiuo adresu paskyra jau sukurta." in answer.content.decode()
 
 
@@ -508,8 +504,9 @@ def test_two_who_save_the_same_thing_at_once_are_both_answered(what, coordinator
         desk = Client()
         desk.force_login(coordinator)
         if what == "person":
-            path = "/admin/members/user/add/"
-            data = {"email": "nauja@example.org", "language": "lt", **NO_ROLES}
+            mistyped = User.objects.create_user(f"{name.lower()}@example.org")
+            path = page("user_change", mistyped.pk)
+            data = person_data(mistyped, email="nauja@example.org")
         else:
             path = f"/admin/members/member/{factories.member(name).pk}/change/"
             form = desk.get(path).context["adminform"].form

@@ -37,3 +37,14 @@ def edit_person(who: str, changes: dict, by: User | None = None) -> None:
 
 def roles_in(member: Member) -> set[tuple[str, str]]:
     return set(member.representatives.values_list("user__email", "role"))
+
+
+def previewed_step(client: Client, member: Member, step: str, person: User | None = None, **typed) -> tuple[str, dict]:
+    """Preview a step of the card "People", and return the URL and the POST data that confirm it."""
+    url = reverse(f"admin:members_member_{step}", args=[member.pk], query={"person": person.pk} if person else None)
+    page = client.post(url, {**typed, "_preview": ""})
+    return url, {**typed, "previewed": filled_in(page)["previewed"]}
+
+
+def take_step(client: Client, member: Member, step: str, person: User | None = None, **typed) -> None:
+    assert client.post(*previewed_step(client, member, step, person, **typed)).status_code == 302
