@@ -48,11 +48,6 @@ NAMES = column("import-nfd-sorts-wrong.csv", "name")
 [DOUBLE_BLANK] = column("import-whitespace-3-two-spaces-doubles.csv", "name")
 [NO_WEBSITE] = column("import-website-is-email-accepted.csv", "website")
 DAYS = column("import-joined-in-2062-newest-on-home.csv", "joined_on")
-NO_ROWS = {
-    f"{prefix}-{count}_FORMS": "0"
-    for prefix in ("representatives", "representations")
-    for count in ("TOTAL", "INITIAL")
-}
 
 
 def test_every_case_is_read_by_a_test():
@@ -74,7 +69,7 @@ def at_the_desk(desk: Client, member: Member, **typed: str):
     path = reverse("admin:members_member_change", args=[member.pk])
     form = desk.get(path).context["adminform"].form
     opened = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-    return desk.post(path, opened | NO_ROWS | typed)
+    return desk.post(path, opened | typed)
 
 
 def section(applicant: User, part: str, **typed: str):

@@ -132,9 +132,6 @@ def forms_of(response: Any) -> Iterator[BaseForm]:
                 yield from formset_forms(value)
             elif name == "adminform":
                 yield value.form
-            elif name == "inline_admin_formsets":
-                for inline in value:
-                    yield from formset_forms(inline.formset)
 
 
 def formset_forms(formset: BaseFormSet) -> Iterator[BaseForm]:

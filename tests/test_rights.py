@@ -19,6 +19,7 @@ from tests.support import factories
 from tests.support.applications import questions
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
+from tests.support.members.access import previewed_step
 from tests.support.news.proposals.factories import proposal
 from tests.support.processes import after
 
@@ -236,9 +237,8 @@ class LettingAColleagueIn(AtTheDesk):
 class Correcting(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
-        rows = dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
         self.address = reverse("admin:members_member_change", args=[self.member.pk])
-        self.data = {**form_of(self.client, self.address), "summary_lt": "Nauja santrauka.", **rows}
+        self.data = {**form_of(self.client, self.address), "summary_lt": "Nauja santrauka."}
         self.lock = lambda: lock_table(Member)
 
 
@@ -259,12 +259,10 @@ class MakingAFounder(Suspending):
 class MakingAVoter(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
-        person = factories.person()
-        self.address = f"/admin/members/user/{person.pk}/change/"
+        self.address, self.data = previewed_step(
+            self.client, self.founders[0], "add_person", email="nauja@example.org", roles=["voter"]
+        )
         self.lock = lambda: lock_table(Representative)
-        role = {"representations-0-member": self.founders[0].pk, "representations-0-role": "voter"}
-        rows = {"representations-TOTAL_FORMS": 1, "representations-INITIAL_FORMS": 0}
-        self.data = {"language": "lt", "is_active": "on", **rows, **role}
 
 
 class Erasing(AtTheDesk):
@@ -406,18 +404,12 @@ def test_a_right_is_taken_away_only_after_what_was_done_by_it(how):
     founder = one.founders[0]
     done = []
     desk = browser_of(factories.person(is_staff=True, is_superuser=True))
-    roles = dict.fromkeys(("representations-TOTAL_FORMS", "representations-INITIAL_FORMS"), "0")
-    row = {"id": founder.representatives.get().pk, "member": founder.pk, "role": "voter", "DELETE": "on"}
-    removed = {**dict.fromkeys(roles, 1), **{f"representations-0-{name}": value for name, value in row.items()}}
     address, data = {
         "the account is closed": (
             f"/admin/members/user/{one.voter.pk}/change/",
-            {"language": "lt", "without_voter": founder.pk, **roles},
+            {"language": "lt", "without_voter": founder.pk},
         ),
-        "the role is taken away": (
-            f"/admin/members/user/{one.voter.pk}/change/",
-            {"language": "lt", "is_active": "on", "without_voter": founder.pk, **removed},
-        ),
+        "the role is taken away": previewed_step(desk, founder, "person_left", one.voter),
         "the founder is suspended": (f"/admin/members/member/{founder.pk}/step/suspend/", {"reason": "Paprašė."}),
     }[how]
 

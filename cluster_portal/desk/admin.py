@@ -7,7 +7,6 @@ from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME, AdminForm
 from django.contrib.admin.models import CHANGE, LogEntry
-from django.contrib.admin.options import BaseModelAdmin
 from django.contrib.admin.utils import flatten_fieldsets, get_fields_from_path, unquote
 from django.contrib.admin.widgets import AutocompleteSelect, RelatedFieldWidgetWrapper
 from django.contrib.contenttypes.models import ContentType
@@ -67,70 +66,21 @@ def submitted_data(request: HttpRequest) -> QueryDict | None:
 
 
 class RecordSelect(AutocompleteSelect):
-    """An autocomplete widget that ignores invalid primary keys and can render its selected record without a query."""
-
-    # A formset can set this to the row's related record, which it has already loaded.
-    chosen: models.Model | None = None
+    """An autocomplete widget that ignores invalid primary keys."""
 
     def optgroups(self, name: str, value: Sequence[str], attr: Any = None) -> list[Any]:
-        """Return the widget's option groups with only the selected record, ignoring invalid primary keys.
-
-        No query is needed if that record is already loaded in `self.chosen`.
-        """
-        if self.chosen and list(value) == [str(self.chosen.pk)]:
-            label = desk_admin_for(type(self.chosen)).label(self.chosen)
-            option = self.create_option(name, value[0], label, selected=True, index=0)
-            return [(None, [option], 0)]
         model = self.field.remote_field.model
         valid_pks = [pk for pk in value if parse_pk(model, pk) is not None]
         return super().optgroups(name, valid_pks, attr)
 
 
-class RecordChoiceField(forms.ModelChoiceField):
-    """A choice field that labels each record with `DeskAdmin.label`."""
-
-    def label_from_instance(self, obj: models.Model) -> str:
-        return desk_admin_for(type(obj)).label(obj)
-
-
-class StaffOnly(BaseModelAdmin):
-    """A mixin for admins and inlines that lets the staff who work on `area` view, add and change records.
-
-    Deleting is forbidden unless a subclass allows it, because most records are permanent.
-    """
-
-    # A `DeskArea`. If it is empty, only superusers have access.
-    area: str = ""
-    admin_site: admin.AdminSite
-
-    def formfield_for_foreignkey(
-        self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
-    ) -> forms.ModelChoiceField | None:
-        """Return the form field for a foreign key. An autocomplete field labels each record as its model admin does.
-
-        Its widget also ignores invalid primary keys.
-        """
-        if db_field.name in self.autocomplete_fields:
-            kwargs["widget"] = RecordSelect(db_field, self.admin_site)
-            kwargs["form_class"] = RecordChoiceField
-        return super().formfield_for_foreignkey(db_field, request, **kwargs)
-
-    def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """Allow the staff who have access to this admin's area of work, such as members or news."""
-        return works_on(request.user, self.area)
-
-    has_module_permission = has_add_permission = has_change_permission = has_view_permission
-
-    def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """Forbid deleting records, unless a subclass allows it."""
-        return False
-
-
-class DeskAdmin(StaffOnly, admin.ModelAdmin):
+class DeskAdmin(admin.ModelAdmin):
     """The base of the desk's model admins. It adds locking, history, saved filters, previews and steps."""
 
     admin_site: "CoordinatorSite"
     form: type[EditForm] = EditForm
+    # The `DeskArea` whose staff may view, add and change the records. If it is empty, only superusers may.
+    area: str = ""
     # The section of the desk's navigation that the admin belongs to.
     section = ""
     # A short description for the list of settings (see `navigation.Page`).
@@ -166,6 +116,16 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         if not self.area:
             self.area = DeskArea.SETTINGS if self.section == "mail" else self.section
 
+    def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Allow the staff who have access to this admin's area of work, such as members or news."""
+        return works_on(request.user, self.area)
+
+    has_module_permission = has_add_permission = has_change_permission = has_view_permission
+
+    def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Forbid deleting records unless a subclass allows it, because most records are permanent."""
+        return False
+
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Return the field names without `seen`, the hidden field that detects concurrent edits.
 
@@ -177,6 +137,8 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """Return the form field without the admin's icons for the related object. A formatted text gets the editor."""
         if isinstance(db_field, FormattedField):
             kwargs |= {"form_class": EditorField, "profile": db_field.profile}
+        if db_field.name in self.autocomplete_fields:
+            kwargs["widget"] = RecordSelect(db_field, self.admin_site)
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
         if field and isinstance(field.widget, RelatedFieldWidgetWrapper):
             field.widget.can_change_related = False
@@ -271,7 +233,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return super().get_queryset(request).exclude(self.hidden_from(request.user))
 
     def label(self, record: Any) -> str:
-        """Return the text that identifies the record in autocomplete fields and in the log."""
+        """Return the text that identifies the record in the log."""
         return str(record)
 
     def action_checkbox(self, obj: models.Model) -> SafeString:

@@ -6,7 +6,6 @@ from typing import Any, TypeVar, cast
 from urllib.parse import urldefrag
 
 from django.contrib import admin, messages
-from django.contrib.admin.views.autocomplete import AutocompleteJsonView
 from django.contrib.auth.decorators import login_not_required
 from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import PermissionDenied
@@ -57,15 +56,6 @@ def admin_of_view(view: object) -> DeskAdmin | None:
             return owner
         view = getattr(view, "__wrapped__", None) or getattr(view, "func", None)
     return None
-
-
-class PickerView(AutocompleteJsonView):
-    """The autocomplete endpoint, which labels each result with `DeskAdmin.label`."""
-
-    model_admin: DeskAdmin
-
-    def serialize_result(self, obj: Model, to_field_name: str) -> dict[str, str]:
-        return {**super().serialize_result(obj, to_field_name), "text": self.model_admin.label(obj)}
 
 
 class CoordinatorSite(admin.AdminSite):
@@ -285,9 +275,6 @@ class CoordinatorSite(admin.AdminSite):
         )
         messages.success(request, _("The filter is saved as “%(name)s”.") % {"name": saved})
         return redirect(f"{list_url}?{saved.query}")
-
-    def autocomplete_view(self, request: HttpRequest) -> Any:
-        return PickerView.as_view(admin_site=self)(request)
 
     def app_index(self, request: HttpRequest, app_label: str, extra_context: Any = None) -> Any:
         """Redirect to the start page. The desk is organised by sections, not by Django apps."""

@@ -1,17 +1,16 @@
-"""The list of everyone who has access for a member, as shown on its People page and at the desk."""
+"""Who has access for a member besides its representatives, as shown on its People page and at the desk."""
 
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from members.models import Member
-from members.people.access import AccessLoss, access_loss_for_membership, describe_access_loss
+from members.people.access import AccessLoss, describe_access_loss
 from members.people.represented import listed_access_address, was_removed
-from members.people.roles import representatives_with_roles
 
 
 class AccessHolder(NamedTuple):
-    """A person or email address with access for a member. `why` names their roles or another reason."""
+    """An email address that has access for a member without a role. `why` gives the reason."""
 
     name: str
     address: str
@@ -33,40 +32,18 @@ def listed_address_access_holder(member: Member) -> AccessHolder | None:
     return AccessHolder(name="", address=address, why=why)
 
 
-def everybody_with_access(member: Member) -> list[AccessHolder]:
-    """Return everyone who has access to members-only pages through this member.
+def describe_listed_address_loss(member: Member) -> list[str]:
+    """Return sentences that say what the contact or public address would lose, such as an event place, if replaced.
 
-    These are its representatives with active accounts, and its contact or public email address if that has access. The
-    list is empty if the member is not active.
+    The member's form at the desk shows these in advance, because it has no preview step.
     """
-    if member.status != Member.Status.ACTIVE:
+    holder = listed_address_access_holder(member)
+    if holder is None or member.status != Member.Status.ACTIVE:
         return []
-    holders = []
-    for entry in representatives_with_roles(member):
-        person = entry["person"]
-        if person.is_active:
-            roles = ", ".join(role.get_role_display() for role in entry["roles"])
-            holders.append(AccessHolder(name=person.get_full_name(), address=person.email, why=roles))
-    if listed := listed_address_access_holder(member):
-        holders.append(listed)
-    return holders
-
-
-def describe_losses_by_holder(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
-    """Return those of `holders` who would lose something, such as an event place, if their access ended.
-
-    Each comes with sentences that say what they would lose. The member's admin page shows these in advance, because its
-    form has no preview step.
-    """
-    # Usually nobody has anything to lose, and checking that once saves several queries for each person.
-    if not describe_access_loss(access_loss_for_membership(member)):
+    sentences = describe_access_loss(AccessLoss(member, addresses={holder.address.lower()}, name=holder.name))
+    if not sentences:
         return []
-    losses = []
-    for holder in holders:
-        sentences = describe_access_loss(AccessLoss(member, addresses={holder.address.lower()}, name=holder.name))
-        if sentences:
-            losses.append((holder, sentences))
-    return losses
+    return [_("If %(who)s loses access:") % {"who": holder.address}, *sentences]
 
 
 def describe_access_discrepancies(member: Member) -> list[str]:

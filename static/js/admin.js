@@ -10,7 +10,6 @@ const nameBoxes = () => {
   }
 };
 window.addEventListener("load", nameBoxes);
-document.addEventListener("formset:added", () => setTimeout(nameBoxes));
 // select2 reports a choice only through jQuery, which the admin exposes as django.jQuery.
 window.addEventListener("load", () =>
   window.django?.jQuery(document).on("change", ".admin-autocomplete", () => setTimeout(nameBoxes)),

@@ -23,7 +23,7 @@ from members.models import Member, Representative, User
 from members.people.voters import AT_ONCE, notify_of_voter_changes
 from members.permissions import voter_waiting_period_end
 from tests.support import factories
-from tests.support.members.admin_forms import sent_back
+from tests.support.members.access import take_step
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 Role = Representative.Role
@@ -146,11 +146,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     )
     assert notify_of_voter_changes() == 0  # The initial voters are not announced.
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    address = reverse("admin:members_member_change", args=[first.pk])
-    data = sent_back(client.get(address))
-    (row,) = (name for name, value in data.items() if value == first.voter.pk and name.endswith("-user"))
-    assert client.post(address, {**data, row: coordinator.pk}).status_code == 302
-    assert notify_of_voter_changes() == 1
+    take_step(client, first, "person_left", first.voter, email=coordinator.email, roles=["voter"])
     letters = mails()
     assert set(letters) == {owner.email, coordinator.email, *(founder.voter.email for founder in founders)}
     english = letters[owner.email]
@@ -168,8 +164,7 @@ def close_account(founder: Any, desk: Client) -> None:
     """Close the account of the founder's only voter at the desk, confirming when the page asks."""
     person = founder.voter
     address = reverse("admin:members_user_change", args=[person.pk])
-    rows = {"representations-TOTAL_FORMS": 0, "representations-INITIAL_FORMS": 0}
-    assert desk.post(address, {"language": "lt", "without_voter": founder.pk, **rows}).status_code == 302
+    assert desk.post(address, {"language": "lt", "without_voter": founder.pk}).status_code == 302
     person.refresh_from_db()
     assert not person.is_active
 
@@ -235,7 +230,7 @@ def test_the_desk_shows_who_waits(client, founders, coordinator):
     appoint(founders[0], factories.person())
     until = f"{timezone.localtime(founders[0].representatives.latest('pk').votes_from):%H:%M}"
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    page = client.get(f"/admin/members/member/{founders[0].pk}/change/").content.decode()
+    page = client.get(f"/admin/members/member/{founders[0].pk}/").content.decode()
     assert "alsuoti gali nuo" in page
     assert until in page
 

@@ -312,18 +312,14 @@ class RecordFormSet(forms.BaseModelFormSet):
         """Remove the rows of deleted records from the submitted data, and return whether there were any."""
         existing_pks = {str(record.pk) for record in self.get_queryset()}
         pk_name = require_not_none(require_not_none(self.model)._meta.pk).name
-        # Django caps this count at `absolute_max`, whatever the request claims.
-        total = self.total_form_count()
-        initial = min(self.initial_form_count(), total)
-        surviving = [
-            row for row in range(initial) if self.data.get(f"{self.add_prefix(row)}-{pk_name}") in existing_pks
-        ]
-        if len(surviving) == initial:
+        # Django caps the total at `absolute_max`, whatever the request claims.
+        count = min(self.initial_form_count(), self.total_form_count())
+        surviving = [row for row in range(count) if self.data.get(f"{self.add_prefix(row)}-{pk_name}") in existing_pks]
+        if len(surviving) == count:
             return False
-        remaining = [*surviving, *range(initial, total)]
-        self.data = self._renumbered_data(remaining)
+        self.data = self._renumbered_data(surviving)
         self.data[f"{self.prefix}-INITIAL_FORMS"] = str(len(surviving))
-        self.data[f"{self.prefix}-TOTAL_FORMS"] = str(len(remaining))
+        self.data[f"{self.prefix}-TOTAL_FORMS"] = str(len(surviving))
         # The cached management form still has the old counts.
         del self.management_form
         return True

@@ -94,11 +94,7 @@ def test_who_gives_a_member_the_code_that_is_being_admitted_is_told(applicant, c
     page = f"/admin/members/member/{member.pk}/change/"
     form = client.get(page).context["adminform"].form
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-    data |= {
-        "company_code": application.company_code,
-        "representatives-TOTAL_FORMS": 0,
-        "representatives-INITIAL_FORMS": 0,
-    }
+    data["company_code"] = application.company_code
     answer = after(lambda: admission.admit(application, coordinator), lambda: client.post(page, data))
     assert answer.context["adminform"].form.errors == {"company_code": [f"Šį įmonės kodą turi „{application.name}“."]}
 

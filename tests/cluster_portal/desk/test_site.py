@@ -1,6 +1,5 @@
 """Tests of the desk's admin site: only the portal's own pages are registered, and records show their history."""
 
-import json
 import re
 from typing import Any
 
@@ -101,25 +100,6 @@ def test_no_list_offers_to_delete_many_at_once(client):
         answer = client.get(reverse(f"admin:{page.opts.label_lower.replace('.', '_')}_changelist"))
         assert 'value="delete_selected"' not in answer.content.decode()
         assert "delete_selected" not in page.get_actions(answer.wsgi_request)
-
-
-@pytest.mark.parametrize("language", ["lt", "en"])
-def test_a_person_and_a_member_name_what_their_roles_are_and_what_adds_one(client, coordinator, founders, language):
-    User.objects.filter(pk=coordinator.pk).update(language=language)
-    client.force_login(coordinator)
-    words = {
-        "lt": (("Kam atstovauja", "Pridėti atstovaujamą organizaciją"), ("Atstovai", "Pridėti atstovą")),
-        "en": (("Acts for", "Add a represented organisation"), ("Representatives", "Add a representative")),
-    }[language]
-    pages = (
-        reverse("admin:members_user_change", args=[founders[0].voter.pk]),
-        reverse("admin:members_member_change", args=[founders[0].pk]),
-    )
-    for path, (heading, button) in zip(pages, words, strict=True):
-        page = client.get(path)
-        assert f'class="inline-heading">{heading}</h2>' in markup(page)
-        (inline,) = page.context["inline_admin_formsets"]
-        assert json.loads(inline.inline_formset_data())["options"]["addText"] == button
 
 
 def test_emails_are_called_by_whom_they_were_sent_to(client, coordinator, founders):

@@ -19,6 +19,7 @@ from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.access import take_step
 
 pytestmark = pytest.mark.django_db
 CONTACTS = "/nariams/kontaktai/"
@@ -253,11 +254,8 @@ def give_role_by_request(client, coordinator, person, member, role):
 
 
 def give_role_at_the_desk(client, coordinator, person, member, role):
-    """Change the person's only role on their page at the desk."""
     client.force_login(coordinator)
-    url = reverse("admin:members_user_change", args=[person.pk])
-    row = {"representations-0-member": member.pk, "representations-0-role": role}
-    assert client.post(url, filled_in(client.get(url), "phone") | row).status_code == 302
+    take_step(client, member, "add_person", email=person.email, roles=[role])
 
 
 @pytest.mark.parametrize("give_role", [give_role_by_request, give_role_at_the_desk])

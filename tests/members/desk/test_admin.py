@@ -33,11 +33,10 @@ from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.members.access import roles_in, take_step
-from tests.support.members.admin_forms import NO_PEOPLE, page, record
+from tests.support.members.admin_forms import page, record
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
-NO_ROLES = {"representations-TOTAL_FORMS": 0, "representations-INITIAL_FORMS": 0}
 
 
 @pytest.fixture
@@ -47,7 +46,7 @@ def superuser(db):
 
 def person_data(user: User, **changes) -> dict:
     fields = {name: getattr(user, name) for name in ("first_name", "last_name", "language")}
-    return {**fields, **({"is_active": "on"} if user.is_active else {}), **NO_ROLES, **changes}
+    return {**fields, **({"is_active": "on"} if user.is_active else {}), **changes}
 
 
 # People
@@ -129,62 +128,15 @@ def test_the_list_of_people_says_for_whom_they_act(desk, founders):
 def test_a_vote_is_a_founders_and_a_person_has_one(desk, founders, applicant):
     plain = factories.member("Paprastas")
 
-    def appoint(member: Member) -> str:
-        role = {
-            "representations-TOTAL_FORMS": 1,
-            "representations-0-member": member.pk,
-            "representations-0-role": "voter",
-        }
-        return desk.post(page("user_change", applicant.pk), person_data(applicant) | role).content.decode()
+    def preview(member: Member) -> str:
+        typed = {"email": applicant.email, "roles": ["voter"], "_preview": ""}
+        return desk.post(page("member_add_person", member.pk), typed).text
 
-    assert "Balsą turi tik steigėjas" in appoint(plain)
-    assert appoint(founders[0]) == ""
-    assert "Šis asmuo jau balsuoja steigėjo „Aedilis“ vardu" in appoint(founders[1])
-    assert "šį vaidmenį jau turi" in appoint(founders[0])
+    assert 'name="previewed"' not in preview(plain)
+    take_step(desk, founders[0], "add_person", email=applicant.email, roles=["voter"])
+    assert "Aedilis" in preview(founders[1])
+    assert [founder for founder in founders[:2] if 'name="previewed"' in preview(founder)] == []
     assert Representative.objects.filter(user=applicant).count() == 1
-
-
-def test_two_votes_on_one_page_are_refused_too(desk, founders, applicant):
-    data = person_data(applicant) | {
-        "representations-TOTAL_FORMS": 2,
-        "representations-0-member": founders[0].pk,
-        "representations-0-role": "voter",
-        "representations-1-member": founders[1].pk,
-        "representations-1-role": "voter",
-    }
-    assert desk.post(page("user_change", applicant.pk), data).status_code == 200
-    assert applicant.representations.count() == 0
-
-
-def test_a_page_is_not_created_with_all_the_rows_that_somebody_says_they_sent(desk, applicant):
-    refused = desk.post(
-        page("user_change", applicant.pk), person_data(applicant) | {"representations-TOTAL_FORMS": 9**9}
-    )
-    (rows,) = refused.context["inline_admin_formsets"]
-    assert len(rows.formset.forms) == 100
-
-
-def test_a_row_that_somebody_else_has_removed_is_named_once_and_the_others_are_saved(desk):
-    alfa = factories.member("Alfa")
-    one, gone, other = (
-        Representative.objects.create(member=alfa, user=factories.person(), role="editor") for _row in range(3)
-    )
-    sent = record(desk, alfa, phone="+37060000000") | {
-        "representatives-TOTAL_FORMS": 3,
-        "representatives-INITIAL_FORMS": 3,
-        **{f"representatives-{row}-id": role.pk for row, role in enumerate((one, gone, other))},
-        **{f"representatives-{row}-user": role.user_id for row, role in enumerate((one, gone, other))},
-        **dict.fromkeys([f"representatives-{row}-role" for row in range(3)], "owner"),
-    }
-    gone.delete()
-    refused = desk.post(page("member_change", alfa.pk), sent)
-    assert "viena eilutė pašalinta" in refused.content.decode()
-    (rows,) = refused.context["inline_admin_formsets"]
-    assert [form["id"].value() for form in rows.formset.forms] == [str(one.pk), str(other.pk)]
-    again = {field.html_name: field.value() for form in (rows.formset.management_form, *rows.formset) for field in form}
-    again = {name: value for name, value in again.items() if value is not None}
-    assert desk.post(page("member_change", alfa.pk), {**sent, **again}).status_code == 302
-    assert set(alfa.representatives.values_list("pk", "role")) == {(one.pk, "owner"), (other.pk, "owner")}
 
 
 # A member's status
@@ -459,22 +411,18 @@ def test_a_list_asks_as_many_queries_for_many_rows_as_for_one(desk):
     assert counts() == one
 
 
-@pytest.mark.parametrize("name", ["member", "user"])
-def test_a_record_asks_as_many_queries_for_many_roles_as_for_one(desk, django_assert_num_queries, name):
+def test_a_persons_page_asks_as_many_queries_for_many_roles_as_for_one(desk, django_assert_num_queries):
     person = factories.person()
-    member = factories.member()
-    first = Representative.objects.create(member=member, user=person, role="owner")
-    address = page(f"{name}_change", getattr(first, name).pk)
+    Representative.objects.create(member=factories.member(), user=person, role="owner")
+    address = page("user_change", person.pk)
     desk.get(address)
     with CaptureQueriesContext(connection) as one:
-        shown = markup(desk.get(address))
-    assert (f"{person}</option>" if name == "member" else f"{member}</option>") in shown
+        desk.get(address)
     for _ in range(9):
-        other = {"user": factories.person()} if name == "member" else {"member": factories.member()}
-        Representative.objects.create(**{"member": member, "user": person, "role": "editor", **other})
+        Representative.objects.create(member=factories.member(), user=person, role="editor")
     with django_assert_num_queries(len(one)):
         shown = markup(desk.get(address))
-    assert shown.count(" selected>") > 10
+    assert shown.count('#people"') == 10
 
 
 @pytest.mark.parametrize("name", ["member", "user"])
@@ -511,7 +459,7 @@ def test_two_who_save_the_same_thing_at_once_are_both_answered(what, coordinator
             path = f"/admin/members/member/{factories.member(name).pk}/change/"
             form = desk.get(path).context["adminform"].form
             data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-            data |= {"company_code": "301844044", **NO_PEOPLE}
+            data |= {"company_code": "301844044"}
         forms.append((desk, path, data))
     answers = []
 

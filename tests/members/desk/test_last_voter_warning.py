@@ -6,6 +6,7 @@ from django.urls import reverse
 from members.models import Representative
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.access import represent, say_has_left
 from tests.support.members.admin_forms import sent_back
 
 pytestmark = pytest.mark.django_db
@@ -29,19 +30,10 @@ def test_closing_the_account_of_the_only_voter_is_asked_about_once(desk, founder
     assert voters() == 4
 
 
-def test_another_voter_in_the_place_of_the_last_is_nothing_to_ask_about(desk, founders):
-    address = reverse("admin:members_member_change", args=[founders[0].pk])
-    sent = sent_back(desk.get(address))
-    removed = {**sent, "representatives-0-DELETE": "on"}
-    assert WORDS in desk.post(address, removed).content.decode()
-    assert voters() == 5
-    new = factories.person()
-    replaced = {
-        **removed,
-        "representatives-TOTAL_FORMS": 2,
-        "representatives-1-user": new.pk,
-        "representatives-1-role": "voter",
-        "representatives-1-member": founders[0].pk,
-    }
-    assert desk.post(address, replaced).status_code == 302
-    assert [role.user for role in founders[0].representatives.all()] == [new]
+@pytest.mark.parametrize("successor", [{}, {"email": "jonas@example.org", "roles": ["voter"]}])
+def test_another_voter_in_the_place_of_the_last_is_nothing_to_warn_about(successor):
+    founder = factories.member("Alfa", is_founder=True)
+    represent(founder, "ona", "voter")
+    said = say_has_left(founder, "ona", factories.person(is_staff=True, language="en"), **successor)
+    assert ("nobody can vote" in said) == (not successor)
+    assert voters() == bool(successor)

@@ -26,7 +26,7 @@ def part(member: Member) -> Act:
     return member, lambda: apply_step_by_kind(member, "found")
 
 
-def posted(member: Member, address: str, person: Any, **rows: str) -> Act:
+def posted(member: Member, address: str, person: Any, **typed: str) -> Act:
     """Open the form at the URL `address`, and return the member and a function that submits the form."""
     client = Client()
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
@@ -35,15 +35,14 @@ def posted(member: Member, address: str, person: Any, **rows: str) -> Act:
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
 
     def post() -> None:
-        assert client.post(address, {**data, **rows}).status_code == 302
+        assert client.post(address, {**data, **typed}).status_code == 302
 
     return member, post
 
 
 def desks_form(member: Member) -> Act:
-    rows = dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
     address = reverse("admin:members_member_change", args=[member.pk])
-    return posted(member, address, factories.person(is_staff=True), company_code="301844044", **rows)
+    return posted(member, address, factories.person(is_staff=True), company_code="301844044")
 
 
 def representatives_form(member: Member) -> Act:

@@ -72,8 +72,7 @@ def test_at_the_desk(client, coordinator, way):
     page = f"/admin/members/member/{member.pk}/change/"
     form = client.get(page).context["adminform"].form
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-    rows = dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
-    answer = client.post(page, data | rows | typed)
+    answer = client.post(page, data | typed)
     assert answer.status_code == 302, answer.context["adminform"].form.errors
     member.refresh_from_db()
     assert {field: str(getattr(member, field)) for field in TYPED} == {

@@ -111,7 +111,6 @@ def test_the_coordinator_enters_certificates_and_a_contact_person_whom_the_log_d
     page = reverse("admin:members_member_change", args=[member.pk])
     form = client.get(page).context["adminform"].form
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-    data |= dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
     client.post(page, data | {"certifications": "ISO 9001; ISO 14001", "public_contact": "Rasa Viešoji"})
     member.refresh_from_db()
     assert (member.certifications, member.public_contact) == (["ISO 9001", "ISO 14001"], "Rasa Viešoji")
@@ -203,7 +202,6 @@ def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coord
         client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
         form = client.get(page).context["adminform"].form
         data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-        data |= dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
     assert client.post(page, {**data, "logo": picture()}).status_code == 302
     assert bool(Member.objects.get().logo if at_the_desk else RecordChange.objects.get().logo) is True
     assert locks == [[]]

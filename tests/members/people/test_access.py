@@ -29,7 +29,7 @@ from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.mail.waiting import waiting
-from tests.support.members.access import account, edit_member, edit_person, represent, save
+from tests.support.members.access import account, edit_member, edit_person, represent, save, say_has_left, take_step
 from tests.support.members.import_export import choose, press
 from tests.support.news.posts import make_post
 
@@ -77,9 +77,10 @@ def alfa(coordinator):
 WAYS = {
     "removed": remove,
     "leaves": lambda member: remove(member, by="ona"),
-    "member's form": lambda member: edit_member(member, {"representatives-0-DELETE": "on"}),
-    "person's form": lambda member: edit_person("ona", {"representations-0-DELETE": "on"}),
-    "lowered": lambda member: edit_person("ona", {"representations-0-role": "editor"}),
+    "has left": lambda member: say_has_left(member, "ona"),
+    "lowered": lambda member: take_step(
+        browser_of(fees.staff_member()), member, "change_role", account("ona"), roles=["editor"]
+    ),
     "hands over": hand_over,
     "deactivated": lambda member: edit_person("ona", {"is_active": None}),
     "erased": lambda member: anonymise(account("ona")),
@@ -121,8 +122,8 @@ def test_a_billing_email_that_the_desk_entered_is_shown_and_a_correction_recalls
 @pytest.mark.parametrize("areas", [["members"], ["members", "fees"]])
 def test_the_desk_shows_the_billing_email_only_to_those_who_work_on_fees(alfa, areas):
     enter_billing_email(alfa, "jonas", "books@example.org")
-    desk = edit_member(alfa, {"representatives-0-DELETE": "on"}, factories.person(is_staff=True, desk_areas=areas))
-    assert ("books@example.org" in desk.get(reverse("admin:index")).text) == ("fees" in areas)
+    said = say_has_left(alfa, "ona", factories.person(is_staff=True, desk_areas=areas))
+    assert ("books@example.org" in said) == ("fees" in areas)
 
 
 @pytest.mark.parametrize(("by", "address", "stays"), [("ona", "jonas", True), ("jonas", "second", False)])
@@ -223,9 +224,9 @@ def test_a_readmitted_member_is_not_told_that_it_owes_as_a_former_one(alfa, coor
     assert waiting(topic=f"fee:{fee.pk}") == []
 
 
-def test_she_hears_of_her_removal_also_if_the_same_save_replaces_her_as_the_contact(alfa):
+def test_she_hears_of_her_removal_also_if_the_same_step_replaces_her_as_the_contact(alfa):
     Member.objects.update(contact_email="ona@example.org")
-    edit_member(alfa, {"representatives-0-DELETE": "on", "contact_email": "new@example.org"})
+    say_has_left(alfa, "ona", email="new@example.org", roles=["contact"])
     assert waiting(kind="people_changed") == ["jonas", "ona"]
 
 
@@ -246,18 +247,10 @@ def test_a_removal_clears_her_public_name_and_shows_the_fields_that_may_be_hers(
 def test_a_contact_entry_in_her_name_is_cleared_or_told_apart_from_the_public_one(alfa, name, address, stays):
     User.objects.filter(email="ona@example.org").update(first_name="Ona", last_name="Žukė")
     Member.objects.update(public_contact="Ona Žukė", contact_name=name, contact_email=address)
-    page = edit_member(alfa, {"representatives-0-DELETE": "on"}).get(reverse("admin:index")).text
+    page = browser_of(account("jonas")).get(removal_page(alfa)).text
+    remove(alfa)
     assert bool(Member.objects.get().contact_name) == stays
     assert ("(neviešas): Ona Žukė" in page) == stays
-
-
-@pytest.mark.parametrize("who", ["ona", "jonas"])
-def test_removing_two_people_says_once_what_stays_after_both(alfa, who):
-    Member.objects.update(contact_name="Vadyba", contact_email=f"{who}@example.org", email="info@example.net")
-    enter_billing_email(alfa, who, "private@example.net")
-    desk = edit_member(alfa, {"representatives-0-DELETE": "on", "representatives-1-DELETE": "on"})
-    page = desk.get(reverse("admin:index")).text
-    assert [page.count(detail) for detail in ("Vadyba", "info@example.net", "private@example.net")] == [0, 1, 1]
 
 
 def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
@@ -295,8 +288,12 @@ def test_an_invitation_follows_a_corrected_address_and_the_desk_names_news_that_
     assert waiting(topic=event.topic) == waiting(topic__startswith="mailing:") == ["ona"]
 
 
-@pytest.mark.parametrize("change", [{"contact_email": "rasa@example.org"}, {"representatives-0-DELETE": "on"}])
-def test_the_desk_warns_that_a_persons_address_stays_public(alfa, change):
-    address = "rasaa@example.org" if "contact_email" in change else account("ona").email
-    Member.objects.update(contact_email="rasaa@example.org", email=address)
-    assert f"{address} tebėra viešas" in edit_member(alfa, change).get("/admin/").text
+def test_the_desk_warns_that_a_replaced_contacts_address_stays_public(alfa):
+    Member.objects.update(contact_email="rasaa@example.org", email="rasaa@example.org")
+    desk = edit_member(alfa, {"contact_email": "rasa@example.org"})
+    assert "rasaa@example.org tebėra viešas" in desk.get("/admin/").text
+
+
+def test_the_desk_warns_that_a_leavers_address_stays_public(alfa):
+    Member.objects.update(email="ona@example.org")
+    assert "ona@example.org tebėra viešas" in say_has_left(alfa, "ona")

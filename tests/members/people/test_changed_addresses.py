@@ -16,7 +16,7 @@ from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from members.models import AccountChange, Billing, Member, MemberInvitation, User
 from members.people import emails
-from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
+from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles, describe_person_removal
 from members.people.invitations import save_and_send_invitation
 from members.privacy.erasure import anonymise, describe_erasure_effects
 from members.privacy.tables import TABLES
@@ -335,9 +335,10 @@ def test_a_shared_mailbox_stays_with_the_colleague_whom_the_contact_entry_names(
     assert Billing.objects.get().email == OLD
     assert with_access(member) == {"ona", "nauja"}
     assert OutgoingMail.objects.get(kind="invitation").to == OLD
-    with cleaning_up_lost_roles(member.representatives.all()) as sentences:
+    person.refresh_from_db()
+    assert f"{OLD} anksčiau buvo šio žmogaus" in " ".join(describe_person_removal(member, person))
+    with cleaning_up_lost_roles(member.representatives.all()):
         member.representatives.all().delete()
-    assert f"{OLD} anksčiau buvo šio žmogaus" in " ".join(sentences)
     anonymise(person)
     assert Member.objects.values_list("contact_name", "email").get() == ("Rasa Rasaitė", OLD)
     assert with_access(member) == {"ona"}

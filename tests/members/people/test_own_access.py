@@ -11,7 +11,7 @@ from members.models import MemberInvitation
 from members.people import invitations
 from tests.support import factories
 from tests.support.clients import browser_of
-from tests.support.members.access import account, edit_member, edit_person, represent
+from tests.support.members.access import account, edit_member, represent, take_step
 from tests.support.members.import_export import choose, press
 from tests.support.paths import ROOT
 
@@ -23,13 +23,8 @@ def colleague():
     return factories.person("rasa@example.org", is_staff=True, desk_areas=["members"])
 
 
-def new_role(prefix: str, **fields) -> dict:
-    row = {f"{prefix}-0-{name}": value for name, value in fields.items()}
-    return {f"{prefix}-TOTAL_FORMS": 1, f"{prefix}-0-role": "owner", **row}
-
-
 def appoint(member, by, who="rasa"):
-    edit_member(member, new_role("representatives", user=account(who).pk), by)
+    take_step(browser_of(by), member, "add_person", email=account(who).email, roles=["owner"])
 
 
 def invite_herself(member, by):
@@ -59,9 +54,8 @@ def end_the_seat_that_she_votes_for(member, by):
 WAYS = {
     "end of a seat": end_the_seat_that_she_votes_for,
     "import": import_herself,
-    "member's form": appoint,
+    "step": appoint,
     "second account": lambda member, by: appoint(member, by, "rasa+2"),
-    "person's form": lambda member, by: edit_person("rasa", new_role("representations", member=member.pk), by),
     "invitation": invite_herself,
     "request": lambda member, by: invitations.grant_or_decline_request(
         invitations.request_member_access(by, member, "Alfa"), by, "owner"
@@ -88,8 +82,9 @@ def test_lead_coordinators_are_told_if_there_is_no_administrator(colleague, coor
 
 def test_nobody_is_told_of_a_role_for_somebody_else_or_of_a_lower_one(colleague, superuser):
     appoint(factories.member(), colleague, "ona")
-    appoint(factories.member(), superuser, "rasa")
-    edit_person("rasa", {"representations-0-role": "editor"}, colleague)
+    hers = factories.member()
+    appoint(hers, superuser, "rasa")
+    take_step(browser_of(colleague), hers, "change_role", colleague, roles=["editor"])
     assert not OutgoingMail.objects.filter(kind="own_access").exists()
 
 

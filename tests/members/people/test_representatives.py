@@ -23,7 +23,7 @@ from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 from tests.support.markup import markup
-from tests.support.members.access import roles_in
+from tests.support.members.access import roles_in, take_step
 from tests.support.members.accounts import by_code
 
 pytestmark = pytest.mark.django_db
@@ -362,23 +362,14 @@ def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(al
 
 
 def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, owner, coordinator):
-    """This covers changes on both the member's admin page and the user's admin page."""
     petras = factories.person("petras@example.org")
     desk = browser(coordinator)
-    added = {
-        "representatives-TOTAL_FORMS": "2",
-        "representatives-1-user": petras.pk,
-        "representatives-1-role": "editor",
-    }
-    page = f"/admin/members/member/{alfa.pk}/change/"
-    assert desk.post(page, {**filled_in(desk.get(page), "representatives-TOTAL_FORMS"), **added}).status_code == 302
+    take_step(desk, alfa, "add_person", email=petras.email, roles=["editor"])
     for recipient in ("ona@example.org", "petras@example.org"):
         [text] = notices(recipient)
         assert "petras@example.org: redaktorius" in text
         assert "Pakeitė coordinator@example.org." in text
-    page = f"/admin/members/user/{petras.pk}/change/"
-    removed = {**filled_in(desk.get(page), "representations-TOTAL_FORMS"), "representations-0-DELETE": "on"}
-    assert desk.post(page, removed).status_code == 302
+    take_step(desk, alfa, "person_left", petras)
     assert "petras@example.org: nebeturi prieigos" in notices("petras@example.org")[1]
 
 

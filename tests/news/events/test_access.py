@@ -26,6 +26,7 @@ from news.models import Post, Registration
 from news.upgrading import convert_old_rows
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.access import previewed_step
 from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import link, logged_in
@@ -76,16 +77,10 @@ def leave(alfa, desk):
     set_roles(alfa, ona(), [], ona())
 
 
-def remove_on_members_record(alfa, desk):
-    page = reverse("admin:members_member_change", args=[alfa.pk])
-    role = str(ona().representations.get().pk)
-    row = next(name for name, value in filled_in(desk.get(page), "email").items() if "-id" in name and value == role)
-    answer = save_at_desk(desk, page, **{row.replace("-id", "-DELETE"): "on"})
-    assert "„Mokymai“" in answer.content.decode()
-
-
-def remove_on_persons_record(alfa, desk):
-    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), **{"representations-0-DELETE": "on"})
+def remove_at_the_desk(alfa, desk):
+    url, data = previewed_step(desk, alfa, "person_left", ona())
+    assert "„Mokymai“" in desk.post(url, {**data, "_preview": ""}).text
+    desk.post(url, data)
 
 
 def close_account(alfa, desk):
@@ -102,8 +97,7 @@ def erase(alfa, desk):
     [
         remove_on_people_page,
         leave,
-        remove_on_members_record,
-        remove_on_persons_record,
+        remove_at_the_desk,
         close_account,
         erase,
     ],
@@ -242,12 +236,13 @@ def test_a_removed_person_loses_the_place_that_somebody_else_took_for_her(alfa, 
     assert ("Registracija atšaukta" in subjects("vadovas")) == bool(address)
 
 
-def test_the_members_page_at_the_desk_says_beforehand_which_places_a_removal_frees(alfa, meeting, desk):
-    register(meeting, "ona")
-    page = desk.get(reverse("admin:members_member_change", args=[alfa.pk])).text
-    assert "Jei ona@example.org neteks prieigos:" in page
-    assert "Iš sąrašo išbraukiami: Ona." in page
-    assert "Jei vadovas@example.org" not in page
+def test_the_members_form_at_the_desk_says_beforehand_which_places_a_new_contact_address_frees(beta, meeting, desk):
+    form = reverse("admin:members_member_change", args=[beta.pk])
+    assert "neteks prieigos" not in desk.get(form).text
+    register(meeting, "benas")
+    page = desk.get(form).text
+    assert "Jei benas@example.org neteks prieigos:" in page
+    assert "Iš sąrašo išbraukiami: Benas." in page
 
 
 def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):

@@ -48,3 +48,12 @@ def previewed_step(client: Client, member: Member, step: str, person: User | Non
 
 def take_step(client: Client, member: Member, step: str, person: User | None = None, **typed) -> None:
     assert client.post(*previewed_step(client, member, step, person, **typed)).status_code == 302
+
+
+def say_has_left(member: Member, who: str, by: User | None = None, **successor) -> str:
+    """Take the step "Has left" for the person, and return what its preview said."""
+    client = browser_of(by or fees.staff_member())
+    url, data = previewed_step(client, member, "person_left", account(who), **successor)
+    preview = client.post(url, {**data, "_preview": ""}).context["preview"]
+    assert client.post(url, data).status_code == 302
+    return " ".join(preview.lines)

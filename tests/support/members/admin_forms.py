@@ -6,8 +6,6 @@ from django.urls import reverse
 
 from members.models import Member
 
-NO_PEOPLE = {"representatives-TOTAL_FORMS": 0, "representatives-INITIAL_FORMS": 0}
-
 
 def page(name: str, *args) -> str:
     return reverse(f"admin:members_{name}", args=args)
@@ -17,23 +15,10 @@ def record(client, member: Member, **changes) -> dict:
     """Return the POST data of the member's admin form, with `changes` applied."""
     form = client.get(page("member_change", member.pk)).context["adminform"].form
     kept = {name: form[name].value() for name in form.fields if name not in ("logo", "offers", "seeks")}
-    return {name: value for name, value in kept.items() if value is not None} | NO_PEOPLE | changes
+    return {name: value for name, value in kept.items() if value is not None} | changes
 
 
 def sent_back(page: Any) -> dict[str, Any]:
     """Return the POST data that a browser would send for the unchanged admin form on `page`."""
     form = page.context["adminform"].form
-    found: dict[str, Any] = {}
-    for one in (
-        form,
-        *(
-            part
-            for inline in page.context["inline_admin_formsets"]
-            for part in (inline.formset.management_form, *inline.formset.forms)
-        ),
-    ):
-        for field in one:
-            value = field.value()
-            if value not in (None, False, ""):
-                found[field.html_name] = value
-    return found
+    return {field.html_name: field.value() for field in form if field.value() not in (None, False, "")}

@@ -11,7 +11,7 @@ from applications.models import DecisionRule
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import Wording
 from cluster_portal.operations.retention import retention_days_by_rule
-from members.models import Area, Mailing, Member, Representative, Tag
+from members.models import Area, Mailing, Member, Tag
 from tests.support import factories
 from tests.support.forms import filled_in
 
@@ -63,14 +63,6 @@ def draft(person):
     )
 
 
-def role_on_the_members_page(person):
-    member = factories.founder("Alfa")
-    Representative.objects.filter(member=member).delete()
-    Representative.objects.create(member=member, user=factories.person(), role="editor")
-    page = reverse("admin:members_member_change", args=[member.pk])
-    return page, "representatives-0-role", lambda: Representative.objects.get().role
-
-
 @pytest.mark.parametrize(
     ("place", "first", "second"),
     [
@@ -81,7 +73,6 @@ def role_on_the_members_page(person):
         (list_of_tags, "welding", "soldering"),
         (task, "Parašyti", "Susitikti"),
         (draft, "Pirmas", "Antras"),
-        (role_on_the_members_page, "owner", "voter"),
     ],
 )
 def test_the_second_of_two_open_tabs_is_told_of_the_first_and_then_decides(place, first, second, desk, coordinator):
@@ -107,11 +98,21 @@ def test_what_the_second_has_not_touched_stays_as_the_first_saved_it(desk):
     assert save(desk, address, {**opened, "form-1-name_en": "soldering"}).status_code == 302
     assert [Tag.objects.get(pk=tag.pk).name_en for tag in tags] == ["bending", "soldering"]
 
-    address, _field, role = role_on_the_members_page(None)
-    opened = filled_in(desk.get(address), "website")
-    assert save(desk, address, {**opened, "representatives-0-role": "owner"}).status_code == 302
-    assert save(desk, address, {**opened, "website": "https://alfa.example"}).status_code == 302
-    assert (role(), Member.objects.get().website) == ("owner", "https://alfa.example")
+
+def test_a_row_that_somebody_else_has_removed_is_named_once_and_the_others_are_saved(desk):
+    _first, gone, _last = (Tag.objects.create(name_lt=name) for name in ("dažymas", "lankstymas", "litavimas"))
+    address = "/admin/members/tag/"
+    opened = filled_in(desk.get(address), "form-0-name_en")
+    gone.delete()
+    refused = desk.post(address, {**opened, "form-0-name_en": "painting", "form-2-name_en": "soldering"})
+    assert "viena eilutė pašalinta" in refused.text
+    assert desk.post(address, filled_in(refused, "form-0-name_en")).status_code == 302
+    assert dict(Tag.objects.values_list("name_lt", "name_en")) == {"dažymas": "painting", "litavimas": "soldering"}
+
+
+def test_a_list_is_not_created_with_all_the_rows_that_somebody_says_they_sent(desk):
+    refused = desk.post("/admin/members/tag/", {"_save": "", "form-TOTAL_FORMS": 9**9, "form-INITIAL_FORMS": 0})
+    assert len(refused.context["cl"].formset.forms) == 100
 
 
 def test_the_default_text_takes_no_words_away_that_somebody_has_written_since(desk):
@@ -183,13 +184,6 @@ def test_saving_again_keeps_the_others_ticks_lists_and_files(desk, is_ticked):
     assert desk.post(address, filled_in(warned, "founded")).status_code == 302
     assert Member.objects.values(*theirs, "founded").get() == {**theirs, "founded": 1999}
     assert list(member.areas.all()) == [new]
-
-
-def test_saving_again_keeps_the_others_change_in_the_same_inline_row(desk):
-    address, field, role = role_on_the_members_page(None)
-    successor = factories.person("jonas@example.org")
-    save_after_warning(desk, address, {"representatives-0-user": str(successor.pk)}, {field: "owner"})
-    assert (Representative.objects.get().user, role()) == (successor, "owner")
 
 
 def test_saving_again_keeps_the_others_text_and_times_of_an_event(desk):

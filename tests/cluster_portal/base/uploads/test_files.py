@@ -77,19 +77,15 @@ def test_saving_something_else_moves_no_file(member):
 
 
 def test_a_form_that_is_not_saved_changes_no_file(client, coordinator, member):
-    """The desk's form builds its instance before the inline forms turn out to be invalid."""
+    """The desk's form builds its instance even if one of its fields is invalid."""
     client.force_login(coordinator)
     page = f"/admin/members/member/{member.pk}/change/"
     form = client.get(page).context["adminform"].form
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
-    rows = {"representatives-TOTAL_FORMS": "1", "representatives-INITIAL_FORMS": "0"}
-    wrong = {"representatives-0-user": "999999", "representatives-0-role": "owner"}
-    answer = client.post(page, {**data, **rows, **wrong, "logo-clear": "on"})
-    assert (answer.context["adminform"].form.errors, len(answer.context["errors"])) == ({}, 1)
+    answer = client.post(page, {**data, "founded": "99", "logo-clear": "on"})
+    assert list(answer.context["adminform"].form.errors) == ["founded"]
     assert (Member.objects.get().logo.name, logos()) == ("logos/first.png", ["first.png"])
-    assert (
-        client.post(page, {**data, **rows, "representatives-TOTAL_FORMS": "0", "logo-clear": "on"}).status_code == 302
-    )
+    assert client.post(page, {**data, "logo-clear": "on"}).status_code == 302
     assert (Member.objects.get().logo.name, logos()) == ("", [])
 
 

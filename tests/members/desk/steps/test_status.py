@@ -119,8 +119,7 @@ def test_a_corrected_day_of_joining_holds_for_the_steps_too(desk, alfa):
     page = reverse("admin:members_member_change", args=[alfa.pk])
     form = desk.get(page).context["adminform"].form
     typed = {name: form[name].value() for name in form.fields if name != "logo" and form[name].value()}
-    rows = {"representatives-TOTAL_FORMS": 0, "representatives-INITIAL_FORMS": 0}
-    answer = desk.post(page, {**typed, **rows, "joined_on": "2023-01-02"})
+    answer = desk.post(page, {**typed, "joined_on": "2023-01-02"})
     assert "joined_on" in answer.context["adminform"].form.errors
 
 
