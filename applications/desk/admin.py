@@ -65,7 +65,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
 
         This adds the filters to which the reports link.
         """
-        return super().lookups(request) | {"decided_at__year", "minutes__isnull", "meeting__isnull", "meeting__exact"}
+        return super().lookups(request) | {"decided_at__year", "meeting__exact"}
 
     def offered_filter_values(self) -> FilterValues:
         submitted = Application.objects.filter(submitted_at__isnull=False)

@@ -1,4 +1,4 @@
-"""Putting the yearly report and the readiness report together from what the apps have registered."""
+"""Putting the yearly report together from what the apps have registered."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -21,7 +21,7 @@ from cluster_portal.reports.parts import (
     format_value,
 )
 from cluster_portal.reports.permissions import cluster_existed_in
-from cluster_portal.reports.tables import READINESS, ReportRow, compute_tables, summary_figure_rows
+from cluster_portal.reports.tables import ReportRow, summary_figure_rows
 
 # Each function returns a chapter of the yearly report for a year and a reader, or None if it has nothing to say.
 CHAPTERS: list[Callable[[int, Account], Chapter | None]] = []
@@ -65,15 +65,6 @@ def _without_caveat(part: ChapterPart, caveat: str) -> ChapterPart:
     if isinstance(part, BarChart) and part.caveat == caveat:
         return replace(part, caveat="")
     return part
-
-
-def readiness_report(year: int, reader: Account) -> Report:
-    """Return the report on the cluster's readiness for a quality label, which has a chapter for each table."""
-    chapters = []
-    for filled in compute_tables(READINESS, year):
-        notes = [str(filled.table.hint)] if filled.table.hint else []
-        chapters.append(Chapter(str(filled.table.title), [Listing.from_filled_table(filled)], notes))
-    return Report(_("Readiness for a label"), fill_in_todays_date(_("Prepared on %(day)s.")), chapters)
 
 
 class FigureComparison:

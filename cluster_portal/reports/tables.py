@@ -4,19 +4,16 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
-from typing import Any
 
-from django.db.models import Model, QuerySet
+from django.db.models import Model
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.http import urlencode
-from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.operations.monthly_email import COUNTED
 
 # A decimal is an amount in euros.
 Value = int | Decimal | date | str | None
-INDICATOR = _("Indicator")
 
 
 @dataclass(frozen=True)
@@ -53,9 +50,8 @@ class ReportTable:
     title: str | Promise
     columns: Sequence[str | Promise]
     rows: Callable[[int], list[ReportRow]]
-    hint: str | Promise = ""
     # The heading of the column with the rows' labels.
-    subject: str | Promise = INDICATOR
+    subject: str | Promise
 
 
 @dataclass(frozen=True)
@@ -90,8 +86,6 @@ def summary_figure_rows(year: int) -> list[ReportRow]:
 
 # These tables are only in the yearly report's workbook. They have details that would clutter a paper for the board.
 YEAR: list[ReportTable] = []
-# These are the tables of the report on the cluster's readiness for a quality label.
-READINESS: list[ReportTable] = []
 
 
 def list_url(model: type[Model], **lookups: object) -> str:
@@ -104,16 +98,6 @@ def list_url(model: type[Model], **lookups: object) -> str:
             value = ",".join(map(str, value)) or "0"
         query[name] = str(value)
     return f"{changelist_url}?{urlencode(query)}"
-
-
-def count_with_list_url(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
-    """Count the records that match `lookups`, and return (count, URL of the admin list that shows those records).
-
-    If `records` is already filtered, pass the equivalent query string, starting with "&", as `filters`. It is appended
-    to the URL.
-    """
-    count = records.filter(**lookups).distinct().count()
-    return count, list_url(records.model, **lookups) + filters
 
 
 def compute_tables(tables: list[ReportTable], year: int) -> list[FilledTable]:

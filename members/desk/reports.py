@@ -1,7 +1,4 @@
-"""The tables and figures about members in the desk's reports.
-
-`cluster_portal/contents.py` adds them to the reports.
-"""
+"""The tables and figures about members in the yearly report. `cluster_portal/contents.py` adds them to it."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import replace
@@ -18,14 +15,13 @@ from django.utils.translation import gettext_lazy, ngettext, npgettext
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.permissions import Account
-from cluster_portal.identity.current import identity
 from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
 from cluster_portal.reports.permissions import years_until
-from cluster_portal.reports.tables import ReportRow, ReportTable, count_with_list_url, list_url
+from cluster_portal.reports.tables import ReportRow, ReportTable, list_url
 from members.desk.involvement import participation_caveat, took_part_in_year_q
-from members.models import Member, ReceivedMessage, User
+from members.models import Member, ReceivedMessage
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -35,11 +31,6 @@ MEMBER_LIST = "admin:members_member_changelist"
 ALL_NAMED_UP_TO = 30
 # The years before the portal are charted only if at most this share of the members has no joining date.
 UNDATED_SHARE_MAX = 0.1
-
-# The minimums that the European Cluster Collaboration Platform asks of a cluster.
-MIN_MEMBERS = 15
-MIN_KINDS_OF_MEMBERS = 2
-MIN_STAFF = 1
 
 
 def joined_member_rows(year: int) -> list[ReportRow]:
@@ -215,39 +206,6 @@ def _growth_chart(last_year: int, coverage: Coverage) -> BarChart | None:
     return BarChart(_("Members over the years"), _("Year"), _("Members"), points, caveat)
 
 
-def _eu_platform_criteria_rows(year: int) -> list[ReportRow]:
-    """Return rows that compare the cluster with the criteria of the European Cluster Collaboration Platform.
-
-    The rows describe the cluster as it is today, whatever the year.
-    """
-    member_count, members_url = count_with_list_url(Member.objects.all(), status__exact="active")
-    english_count, english_url = count_with_list_url(Member.objects.all(), status__exact="active", summary_en__gt="")
-    staff_count, staff_url = count_with_list_url(User.objects.all(), is_active__exact=1, is_staff__exact=1)
-    kind_count = Member.objects.public().order_by().values("kind").distinct().count()
-    has_description = _("yes") if identity().introduction_en else None
-    return [
-        _criterion_row(_("Full members"), actual=member_count, target=MIN_MEMBERS, url=members_url),
-        _criterion_row(
-            _("Types of members (companies, research, others)"),
-            actual=kind_count,
-            target=MIN_KINDS_OF_MEMBERS,
-            url=reverse("admin:report-year"),
-        ),
-        _criterion_row(
-            _("Members with a summary in English"), actual=english_count, target=member_count, url=english_url
-        ),
-        _criterion_row(_("People who work for the cluster"), actual=staff_count, target=MIN_STAFF, url=staff_url),
-        _criterion_row(
-            _("The cluster’s description in English"), actual=has_description, target=_("yes"), url=reverse("about")
-        ),
-    ]
-
-
-def _criterion_row(label: str, *, actual: int | str | None, target: int | str, url: str) -> ReportRow:
-    """Return a row with the cluster's actual value and the target. A count of zero is shown as "not on record"."""
-    return ReportRow(label, [actual or None, str(target)], url)
-
-
 def _define_member_count(
     title: "StrOrPromise", members_between: Callable[[date, date], QuerySet[Member]], list_query: str
 ) -> Counted:
@@ -289,15 +247,5 @@ YEAR = [
         columns=[gettext_lazy("Day")],
         rows=_departed_member_rows,
         subject=gettext_lazy("Member"),
-    ),
-]
-
-# Tables of the report "Readiness for a label".
-READINESS = [
-    ReportTable(
-        name="platform",
-        title=gettext_lazy("European Cluster Collaboration Platform"),
-        columns=[gettext_lazy("Now"), gettext_lazy("Asked for")],
-        rows=_eu_platform_criteria_rows,
     ),
 ]

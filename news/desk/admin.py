@@ -105,7 +105,7 @@ class PostAdmin(AdminWithOverview[Post]):
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
-        return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
+        return super().lookups(request) | {"id__in"}
 
     def get_list_display(self, request: HttpRequest) -> tuple[str, ...]:
         """Return the list's columns. The one for events and calls is left out while only plain news is listed."""

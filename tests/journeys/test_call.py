@@ -84,8 +84,6 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     expect(desk.locator("#outcome")).to_contain_text(re.compile("Stende dalyvavo du nariai.*Alfa", re.DOTALL))
     member.reload()
     expect(member.locator(".call")).to_contain_text("Stende dalyvavo du nariai.")
-    desk.goto("/admin/reports/readiness/")
-    expect(desk.get_by_role("row", name="Bendri narių projektai 1", exact=True)).to_be_visible()
     # A long outcome must not push the names of the members out of sight.
     desk.set_viewport_size({"width": 1280, "height": 800})
     desk.goto(f"/admin/reports/year/?year={timezone.localdate().year}")

@@ -1,4 +1,4 @@
-"""The desk's views that show the reports and download them as files."""
+"""The desk's views that show the yearly report and download it as a file."""
 
 from functools import partial
 
@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.http import content_disposition_header
 
 from cluster_portal.desk.site import CoordinatorSite
-from cluster_portal.reports.building import readiness_report, yearly_report
+from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Listing
 from cluster_portal.reports.permissions import (
@@ -21,66 +21,60 @@ from cluster_portal.reports.permissions import (
 )
 from cluster_portal.reports.tables import YEAR, compute_tables
 
-REPORTS = {"year": yearly_report, "readiness": readiness_report}
 FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    patterns = []
-    for name in REPORTS:
-        view = site.admin_view(partial(report_page, site, name))
-        patterns.append(path(f"reports/{name}/", view, name=f"report-{name}"))
-    for name in REPORTS:
-        for extension in FILES:
-            view = site.admin_view(partial(report_file, name, extension))
-            patterns.append(path(f"reports/{name}/<int:year>.{extension}", view, name=f"report-{name}-{extension}"))
+    patterns = [path("reports/year/", site.admin_view(partial(report_page, site)), name="report-year")]
+    for extension in FILES:
+        view = site.admin_view(partial(report_file, extension))
+        patterns.append(path(f"reports/year/<int:year>.{extension}", view, name=f"report-year-{extension}"))
     return patterns
 
 
-def default_year(name: str) -> int:
+def default_year() -> int:
     """Return the current year. In January, the yearly report opens on the last one, if the portal was in use then."""
     today = timezone.localdate()
     last_year = today.year - 1
-    if name == "year" and today.month == 1 and cluster_existed_in(last_year) and first_recorded_day().year <= last_year:
+    if today.month == 1 and cluster_existed_in(last_year) and first_recorded_day().year <= last_year:
         return last_year
     return today.year
 
 
-def requested_year(name: str, request: HttpRequest, year: str) -> int:
-    """Return the year of the named report, which is its default one unless `year` has four digits.
+def requested_year(request: HttpRequest, year: str) -> int:
+    """Return the year of the report, which is the default one unless `year` has four digits.
 
     Raise Http404 for a year outside the available range, and PermissionDenied if the user may not see reports.
     """
     if not may_see(request):
         raise PermissionDenied
     if not year.isdecimal() or len(year) != 4:
-        return default_year(name)
+        return default_year()
     if not has_report(int(year)):
         raise Http404
     return int(year)
 
 
-def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpResponse:
-    """Show the named report, or send it as a file if the `download` query parameter gives a file extension."""
+def report_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
+    """Show the report, or send it as a file if the `download` query parameter gives a file extension."""
     extension = request.GET.get("download", "")
     if extension in FILES:
-        return report_file(name, extension, request, request.GET.get("year", ""))
-    year = requested_year(name, request, request.GET.get("year", ""))
-    report = REPORTS[name](year, request.user)
+        return report_file(extension, request, request.GET.get("year", ""))
+    year = requested_year(request, request.GET.get("year", ""))
+    report = yearly_report(year, request.user)
     years = selectable_years()
-    return site.show(request, "admin/report.html", report.title, name=name, report=report, year=year, years=years)
+    return site.show(request, "admin/report.html", report.title, report=report, year=year, years=years)
 
 
-def report_file(name: str, extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
-    """Send the named report as a download. `extension` is "pdf" or "xlsx"."""
-    year = requested_year(name, request, str(year))
-    report = REPORTS[name](year, request.user)
+def report_file(extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
+    """Send the report as a download. `extension` is "pdf" or "xlsx"."""
+    year = requested_year(request, str(year))
+    report = yearly_report(year, request.user)
     if extension == "pdf":
         content = render_report_pdf(report)
     else:
         listings = report.listings()
-        if name == "year":
-            listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
+        listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
         content = render_workbook(listings, report.caveat)
     return download_response(content, report.title, extension)
 

@@ -34,9 +34,9 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     asked = {f"{path}{how}" for path in paths(model) for how in ("", "__exact", "__startswith", "__regex", "__gt")}
     assert len(asked) >= 15
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
-    # The desk's own links use these lookups: for emails by what they concern, tags without an English name, members
-    # that left in a year, and texts in English. Saved filters use a person's language. The filter of tags by group is
-    # offered only once there are groups. The year's report links to a meeting's applications.
+    # The desk's own links use these lookups: for emails by what they concern, tags without an English name, and
+    # members that left in a year. Saved filters use a person's language. The filter of tags by group is offered only
+    # once there are groups. The year's report links to a meeting's applications.
     assert allowed - offered <= {
         "meeting__exact",
         "topic",
@@ -47,9 +47,6 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
         "name_en__exact",
         "group__id__exact",
         "steps__kind",
-        "summary_en__gt",
-        "title_en__gt",
-        "body_en__gt",
     }
 
 

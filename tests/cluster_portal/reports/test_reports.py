@@ -1,6 +1,6 @@
-"""Tests of the annual and readiness reports: their figures, links to records, and PDF and workbook exports."""
+"""Tests of the yearly report: its figures, links to records, and PDF and workbook exports."""
 
-from datetime import date, timedelta
+from datetime import date
 from io import BytesIO
 
 import pytest
@@ -12,9 +12,8 @@ from pypdf import PdfReader
 
 from applications.workflow import voting
 from cluster_portal.identity.models import Identity
-from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
-from members.models import Mailing, MembershipStep
-from news.models import Post
+from cluster_portal.reports.tables import YEAR, summary_figure_rows
+from members.models import MembershipStep
 from tests.support import factories
 from tests.support.members.steps import apply_step_by_kind
 from tests.support.reports import numbers
@@ -82,51 +81,35 @@ def test_a_founder_that_votes_and_then_recuses_itself_took_part_once(applicant, 
 @pytest.mark.slow
 def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founders):
     this = timezone.localdate().year
-    now = timezone.now()
     factories.approved(applicant, coordinator, founders)
-    alfa = factories.member("Alfa", joined_on=date(this - 1, 5, 1), summary_en="Lasers")
+    alfa = factories.member("Alfa", joined_on=date(this - 1, 5, 1))
     factories.member("Alfa UAB", joined_on=date(this - 1, 6, 1), status="merged", merged_into=alfa)
     gone = factories.member("Beta", joined_on=date(this - 1, 5, 1), status="former", kind="institution")
     MembershipStep.objects.create(member=gone, kind="end", day=date(this, 1, 1), joined_on=gone.joined_on)
-    factories.person(is_staff=True, is_active=False)
-    for days, english in ((-1, ""), (1, ""), (360, "In English"), (370, "")):
-        moment = now - timedelta(days=days)
-        texts = {"slug": f"a{days}", "title_lt": "A", "body_lt": "A", "title_en": english, "body_en": english}
-        Post.objects.create(status="published", published_at=moment, **texts)
-        Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=moment)
     checked = 0
-    readiness = [row for filled in compute_tables(READINESS, this) for row in filled.rows]
-    for row in [*summary_figure_rows(this), *summary_figure_rows(this - 1), *readiness]:
+    for row in [*summary_figure_rows(this), *summary_figure_rows(this - 1)]:
         if row.address.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.address).context):
             assert (page["cl"].result_count, str(row)) == (row.values[0] or 0, str(row))
             checked += 1
-    assert checked > 15
-    assert numbers(READINESS, this)["label"]["Naujienos per pastaruosius metus"] == [2]
-
-
-def test_what_is_not_known_is_no_zero(desk):
-    found = {filled.table.name: filled.rows for filled in compute_tables(READINESS, timezone.localdate().year)}
-    assert {value for rows in found.values() for row in rows for value in row.values[:1]}.isdisjoint({0, ""})
-    assert "duomenų nėra" in desk.get(reverse("admin:report-readiness")).content.decode()
+    assert checked >= 10
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["year", "readiness"])
 @pytest.mark.parametrize("language", ["lt", "en"])
-def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, language, desk, coordinator, founders):
+def test_the_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(language, desk, coordinator, founders):
     type(coordinator).objects.filter(pk=coordinator.pk).update(language=language)
     factories.member("=1+1 UAB 漢", joined_on=timezone.localdate(), is_founder=True)
     year = timezone.localdate().year
-    page = desk.get(reverse(f"admin:report-{name}"), {"year": year})
+    page = desk.get(reverse("admin:report-year"), {"year": year})
     tables = page.context["report"].listings()
     for table in tables:
         for row in table.rows:
             if row.address.startswith("/admin/"):
                 assert desk.get(row.address).status_code == 200, row  # The list must accept the link's filter.
-    document = desk.get(reverse(f"admin:report-{name}-pdf", args=[year])).content
+    document = desk.get(reverse("admin:report-year-pdf", args=[year])).content
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)
-    book = load_workbook(BytesIO(desk.get(reverse(f"admin:report-{name}-xlsx", args=[year])).content))
+    book = load_workbook(BytesIO(desk.get(reverse("admin:report-year-xlsx", args=[year])).content))
     # Records that begin on the first or the last day of a year may need no caveat.
     caveat = page.context["report"].caveat
     below = [None, caveat] if caveat else []
@@ -135,7 +118,7 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
         assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in table.rows] + below
     labels = [cell for sheet in book.worksheets for cell in sheet["A"][1:] if cell.value]
     assert {cell.data_type for cell in labels} == {"s"}
-    assert ("=1+1 UAB 漢" in [cell.value for cell in labels]) == (name == "year")
+    assert "=1+1 UAB 漢" in [cell.value for cell in labels]
 
 
 def test_a_year_without_anything_gives_files_too(desk):

@@ -97,11 +97,11 @@ def full_year(year):
     return everybody
 
 
-@pytest.mark.parametrize(("name", "language"), [("year", "lt"), ("year", "en"), ("readiness", "lt")])
-def test_the_page_and_the_pdf_show_the_same_in_the_same_order(name, language, client, year, full_year):
+@pytest.mark.parametrize("language", ["lt", "en"])
+def test_the_page_and_the_pdf_show_the_same_in_the_same_order(language, client, year, full_year):
     client.force_login(factories.person(is_staff=True, language=language))
-    page = html.fromstring(client.get(f"/admin/reports/{name}/").text)
-    document = client.get(f"/admin/reports/{name}/{year}.pdf").content
+    page = html.fromstring(client.get("/admin/reports/year/").text)
+    document = client.get(f"/admin/reports/year/{year}.pdf").content
     [title, status, article] = page.xpath("//h1 | //ul[@class='facts'] | //article")
 
     with translation.override(language):
@@ -123,7 +123,7 @@ def test_the_page_and_the_pdf_show_the_same_in_the_same_order(name, language, cl
     descriptions = [element["/Alt"] for element in pdf.elements(document) if element["/S"] == "/Figure"]
     assert descriptions == [cluster, *article.xpath(".//*[@role='img']/@aria-label")]
     assert pdf.links(document) == []
-    assert len(article.xpath(".//h2")) == {"year": 7, "readiness": 2}[name]
+    assert len(article.xpath(".//h2")) == 7
 
 
 def test_key_figures_stand_beside_the_previous_years(year, full_year):
@@ -241,7 +241,6 @@ def test_in_january_it_opens_on_the_last_year_if_the_portal_was_in_use_then(clie
     assert opened("/admin/reports/year/", noon(year - 2, 1)) == year - 2
     assert opened("/admin/reports/year/", noon(year, 1)) == year - 1
     assert opened(f"/admin/reports/year/?year={year}", noon(year, 1)) == year
-    assert opened("/admin/reports/readiness/", noon(year, 1)) == year
     assert opened("/admin/reports/year/", noon(year, 2)) == year
 
 

@@ -11,7 +11,7 @@ from applications.models import Application
 from applications.workflow.admission import admit, already_member_message
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
+from cluster_portal.reports.tables import YEAR, compute_tables, summary_figure_rows
 from members.certificates import issue_certificate
 from members.desk.merging import merge_members
 from members.mail.mailings import create_draft_mailing
@@ -45,7 +45,7 @@ def firm():
 
 def reports() -> list:
     this = timezone.localdate().year
-    filled = [*compute_tables(YEAR, this - 1), *compute_tables(YEAR, this), *compute_tables(READINESS, this)]
+    filled = [*compute_tables(YEAR, this - 1), *compute_tables(YEAR, this)]
     rows = [
         *summary_figure_rows(this - 1),
         *summary_figure_rows(this),

@@ -99,7 +99,6 @@ def test_an_empty_list_says_so_and_offers_a_new_post_of_its_kind(desk, url, kind
         ("?state=events", {"event"}),
         ("?state=projects", {"call"}),
         ("?state=published", {"news", "event", "call"}),
-        ("?published_at__gte=2000-01-01T00:00Z", {"news", "event", "call"}),
         ("?q=Stendas", {"call"}),
     ],
 )

@@ -8,7 +8,6 @@ from django.test import Client
 from django.utils import timezone
 
 from cluster_portal.mail.models import LETTER, OutgoingMail, Subscription, Wording
-from cluster_portal.reports.tables import READINESS
 from members.models import Mailing, Member
 from news import privacy, tasks
 from news.desk.emails_tab import count_email_rows, email_rows_for_post
@@ -17,7 +16,6 @@ from news.models import Post
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.registrations import register
-from tests.support.reports import numbers
 
 pytestmark = pytest.mark.django_db
 
@@ -134,12 +132,6 @@ def test_staff_see_only_the_emails_of_their_area(desk, event):
     assert "Dalyviams" not in members.get("/admin/log/").text + members.get("/admin/members/mailing/").text
 
 
-def test_the_report_counts_only_emails_to_members(desk, coordinator, event):
-    send(desk, draft(desk, event))
-    Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=timezone.now())
-    assert numbers(READINESS, event.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [1]
-
-
 def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event):
     emails.email_reminder(event, {"ona@example.org", "john@example.org"})
     OutgoingMail.objects.filter(kind="reminder").update(status="sent", sent_at=event.published_at)
@@ -208,7 +200,6 @@ def test_a_notice_to_all_members_is_listed_with_its_event_and_counts_as_an_email
     sent = desk.get(page).context
     assert (sent["back_link"].url, list(sent["missed_members"])) == (tab, [unreachable])
     assert page in desk.get(f"/admin/members/member/{Member.objects.get(name='Alfa').pk}/").text
-    assert numbers(READINESS, meeting.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [1]
     Mailing.objects.create(author=Mailing.objects.get().author, about=f"event:{meeting.pk}")
     assert desk.get("/admin/members/mailing/?to=members").context["cl"].result_count == 1
 
