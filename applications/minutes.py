@@ -1,8 +1,8 @@
 """Issue the minutes of a decision: numbered PDFs in both languages, with checksums.
 
 The content is collected once, when the ballot closes, and stored as JSON beside the PDFs. It has ISO timestamps, codes
-and names, but no translated text. `minutes_text.py` turns the content into text, including content stored by
-older versions. `templates/applications/minutes.typ` lays that text out.
+and names, but no translated text. `minutes_text.py` turns the content into text. Stored content is sealed, so it may
+lack a key that was added later. `templates/applications/minutes.typ` lays the text out.
 
 Both modules have what all minutes share, and ask the subject's `Procedure` for the rest.
 """
@@ -117,7 +117,6 @@ def _build_minutes_content(subject: Subject, ballot: Ballot) -> MinutesData:
         "rule": {"version": ballot.rule_id, **ballot.rule.as_data()},
         **serialise_attributes(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
         "course": _ballot_timeline(ballot),
-        # After a rollback, version 1.2.0 could not reissue minutes that had these events in "course".
         "status_changes": _changes_of_status(ballot),
         "founders": [_serialise_stand(stand) for stand in ballot.stands()],
         "count": {

@@ -29,7 +29,6 @@ def build_minutes_text(minutes: Minutes, language: str) -> MinutesData:
     `templates/applications/minutes.typ` describes the kinds of section.
     """
     with translation.override(language):
-        # Minutes from before 1.4.0 have stored nothing of the cluster.
         cluster = Identity(name_lt=identity().name, **minutes.content.get("cluster", {}))
         words = {
             "language": language,

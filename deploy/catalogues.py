@@ -1,6 +1,6 @@
 """Compile the given .po files, or else whatever is missing or stale: `python deploy/catalogues.py [FILE.po …]`.
 
-The `portal upgrade` of every earlier release calls this script, with the files.
+The serving release's `portal upgrade` calls the new release's script, with the files, so its arguments must stay.
 """
 
 import sys

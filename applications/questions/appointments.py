@@ -39,7 +39,7 @@ def find_appointments(roles: Sequence[Representative]) -> dict[int, Appointment]
         if appointment.is_by_invitation:
             appointment = replace(appointment, invited_address=agreed.get(key, appointment).invited_address)
         elif appointment.by_pk in (None, role.user_id) and not appointment.by_staff:
-            # Older releases recorded only the person who accepted an invitation, and not the one who sent it.
+            # The history may name only the person who accepted an invitation, and not the one who sent it.
             appointment = agreed.get(key, appointment)
         appointments[role.pk] = appointment
     return appointments

@@ -353,8 +353,7 @@ def _save_attempt(attempt: Attempt) -> None:
 def _is_superseded(mail: OutgoingMail) -> bool:
     """Return whether a later email on the same topic has already gone to this recipient.
 
-    That happens if staff resend this email just as the later one is sent, or if it was postponed by an older release
-    that did not keep emails in order.
+    That happens if staff resend this email just as the later one is sent.
     """
     if not mail.series:
         return False

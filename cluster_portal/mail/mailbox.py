@@ -23,7 +23,7 @@ MAX_PK_DIGITS = 17
 
 
 class Row(NamedTuple):
-    """The copies of one email. Its kind is unknown if an earlier release wrote it, or its text has been erased."""
+    """The copies of one email. Its kind is unknown if its content names none, or has been erased."""
 
     kind: EmailKind | None
     copies: list[OutgoingMail]

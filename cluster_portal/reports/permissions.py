@@ -36,7 +36,7 @@ def cluster_existed_in(year: int) -> bool:
 def first_recorded_day() -> date:
     """Return the day since which the portal has recorded everything that the report counts.
 
-    That is the day of its set-up, or of its upgrade from version 1.0.0, which had no events or partner searches.
+    That is the day of its set-up, or the day on which its database got the table for events, if that was later.
     """
     history = apps.get_model("identity.IdentityEvent")
     upgrade = MigrationRecorder.Migration._default_manager.filter(app="news", name="0004_events").values("applied")[:1]

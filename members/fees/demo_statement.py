@@ -12,7 +12,7 @@ from members.models import Fee, PaymentNotice, User
 
 
 def has_sample() -> bool:
-    """Return whether this is a demo with example fees. A demo that an earlier release created has none."""
+    """Return whether this is a demo with example fees."""
     return (
         settings.DEMO
         and User.objects.filter(is_demo=True).exists()

@@ -183,7 +183,7 @@ class PaymentNotice(models.Model):
     iban = models.CharField(_("account (IBAN)"), max_length=34)
     member_name = LineField(_("name"), max_length=200)
     company_code = models.CharField(_("company code"), max_length=20, blank=True)
-    # These are fields of the cluster's `Identity`. Notices from before 1.8.0 have none.
+    # These are fields of the cluster's `Identity`. A notice may have none.
     issuer = models.JSONField(default=dict, db_default={}, blank=True)
     issued_at = models.DateTimeField(_("issued"), default=timezone.now)
     issued_by = models.ForeignKey(

@@ -30,7 +30,7 @@ class BankEntry(models.Model):
     payer_name = LineField(_("payer"), max_length=140, blank=True)
     payer_iban = models.CharField(_("payer’s account"), max_length=34, blank=True)
     purpose = LineField(_("payment reference"), max_length=500, blank=True)
-    # The amount is the sum of a batch, whose payments another file may list one by one. Version 1.2.0 left it null.
+    # The amount is the sum of a batch, whose payments another file may list one by one. Null means unknown.
     is_lump = models.BooleanField(null=True, blank=True)
 
     class Meta:

@@ -24,7 +24,7 @@ LISTED = {
     REMINDER: (_("Reminder"), "bell"),
     "event_changed": (_("Notice of a change"), "calendar-clock"),
     "event_cancelled": (_("Notice of the cancellation"), "calendar-x"),
-    # Versions up to 1.1.0 stored no `Mailing` for what the coordinator wrote.
+    # This is for a message that has no `Mailing`.
     LETTER: (_("The coordinator’s message"), "mail"),
 }
 

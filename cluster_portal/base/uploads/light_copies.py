@@ -1,8 +1,8 @@
 """Light copies of stored pictures that are too heavy for a page. They are made on request, and kept only in memory.
 
-A logo is stored as a PNG, which the API offers to other sites. The small copies of photographs had no limit on their
-bytes up to release 1.1.0. Both are the output of `reencoding.py` and not what somebody uploaded, so they can be decoded
-without the restricted subprocess.
+A logo is stored as a PNG, which the API offers to other sites. The stored small copy of a photograph may exceed
+`SMALL_BYTES`. Both are the output of `reencoding.py` and not what somebody uploaded, so they can be decoded without the
+restricted subprocess.
 
 Since no copy is stored, backups and upgrades need to know of no further file.
 """
