@@ -170,7 +170,7 @@ def visit(monkeypatch, our_ids, client):
     def visitor(email: str = "") -> Visitor:
         client.logout()
         if email:
-            client.force_login(User.objects.get(email=email), backend="django.contrib.auth.backends.ModelBackend")
+            client.force_login(User.objects.get(email=email))
         asked.clear()
         return Visitor(client, asked, filled)
 

@@ -40,7 +40,7 @@ def follow() -> Callable[[], None]:
             client = Client()
             person = find_active_user_by_email(mail.to)
             if person:
-                client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+                client.force_login(person)
             for link in re.findall(rf"{re.escape(settings.SITE_URL)}(/\S*)", mail.text):
                 if (mail.to, link) in followed:
                     continue

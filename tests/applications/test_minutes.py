@@ -464,7 +464,7 @@ def test_the_database_refuses_every_change(statement, setting, decided):
 
 def test_each_language_is_downloaded_as_a_file_with_a_good_name(decided, coordinator, client):
     record = decided.minutes.get()
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     for language, name in (("lt", "protokolas"), ("en", "minutes")):
         response = client.get(f"/balsavimai/{decided.pk}/protokolas/{record.number}.{language}.pdf")
         assert response.status_code == 200
@@ -479,14 +479,14 @@ def test_each_language_is_downloaded_as_a_file_with_a_good_name(decided, coordin
 def test_the_second_edition_has_an_address_of_its_own(decided, coordinator, client):
     admission.admit(decided, coordinator)
     second = decided.minutes.get(edition=2)
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     response = client.get(f"/en/ballots/{decided.pk}/minutes/{second.number}-2.en.pdf")
     assert response.content == bytes(second.pdf_en)
 
 
 def test_there_is_nothing_under_another_number_language_or_application(decided, coordinator, client):
     record = decided.minutes.get()
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     for pk, name in (
         (decided.pk, "2026-99.lt.pdf"),
         (decided.pk, f"{record.number}.de.pdf"),
@@ -508,7 +508,7 @@ def test_only_voters_of_founders_entitled_then_and_the_coordinator_read_them(dec
         factories.person(): 404,
     }
     for person, status in expected.items():
-        client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(person)
         assert (str(person), client.get(address).status_code) == (str(person), status)
     client.logout()
     assert client.get(address).status_code == 302
@@ -517,7 +517,7 @@ def test_only_voters_of_founders_entitled_then_and_the_coordinator_read_them(dec
 def test_minutes_outlive_the_applicants_withdrawal(decided, founders, client):
     joining.withdraw(decided, decided.applicant)
     address = reverse("ballots:minutes", args=[decided.pk, decided.minutes.get().file_name("lt")])
-    client.force_login(founders[0].voter, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(founders[0].voter)
     assert client.get(address).status_code == 200
 
 
@@ -526,7 +526,7 @@ def test_an_altered_file_is_never_handed_out(decided, coordinator, client, caplo
     forged = bytes(record.pdf_lt).replace(b"/Lang(lt)", b"/Lang(ru)")
     with pgtrigger.ignore("applications.Minutes:never_changed"):
         Minutes.objects.filter(pk=record.pk).update(pdf_lt=forged)
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     with caplog.at_level(logging.ERROR, logger="applications.minutes"):
         response = client.get(f"/balsavimai/{decided.pk}/protokolas/{record.number}.lt.pdf")
     assert response.status_code == 503

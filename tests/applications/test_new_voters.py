@@ -145,7 +145,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
         member=factories.member(), user=factories.person("kitas@example.org"), role=Role.OWNER
     )
     assert notify_of_voter_changes() == 0  # The initial voters are not announced.
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     take_step(client, first, "person_left", first.voter, email=coordinator.email, roles=["voter"])
     letters = mails()
     assert set(letters) == {owner.email, coordinator.email, *(founder.voter.email for founder in founders)}
@@ -180,14 +180,14 @@ def close_account(founder: Any, desk: Client) -> None:
     ],
 )
 def test_of_a_removal_the_founders_are_told_in_whatever_way_it_was_done(way, founders, client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     way(founders[0], client)
     assert notify_of_voter_changes() >= 1
     assert any(f"Nebebalsuoja: {founders[0].voter.email}." in text for text in mails().values())
 
 
 def test_when_a_founder_cannot_vote_or_can_again_all_founders_are_told(founders, client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     member = factories.member()
     for changed in (member, founders[0]):
         client.post(reverse("admin:members_member_step", args=[changed.pk, "suspend"]), {"reason": "Prašė."})
@@ -204,7 +204,7 @@ def test_the_ballot_says_from_when_one_may_vote(client, founders, applicant, coo
     person = factories.person()
     appoint(founders[0], person)
     link = VoteLink.make(application.ballot, founders[0], person)
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     assert "Balsuoti galėsite nuo" in client.get(reverse("ballots:list")).content.decode()
     for address in (reverse("ballots:detail", args=[application.pk]), link.path):
         page = client.get(address, follow=True).content.decode()
@@ -221,7 +221,7 @@ def test_a_ballot_that_closes_before_says_what_can_be_done(client, founders, app
     person = factories.person()
     role = appoint(founders[0], person)
     Representative.objects.filter(pk=role.pk).update(votes_from=application.ballot.closes_at + DAY)
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     page = client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
     assert "Balsavimas baigsis anksčiau" in page
 
@@ -229,7 +229,7 @@ def test_a_ballot_that_closes_before_says_what_can_be_done(client, founders, app
 def test_the_desk_shows_who_waits(client, founders, coordinator):
     appoint(founders[0], factories.person())
     until = f"{timezone.localtime(founders[0].representatives.latest('pk').votes_from):%H:%M}"
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     page = client.get(f"/admin/members/member/{founders[0].pk}/").content.decode()
     assert "alsuoti gali nuo" in page
     assert until in page

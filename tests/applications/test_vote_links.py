@@ -133,7 +133,7 @@ def test_a_link_does_nothing_for_somebody_else_who_is_logged_in(client, applicat
     """This applies to any other user. After a log-out, the link votes as the person it was emailed to."""
     colleague = second_voter(founders[0])
     for person in (founders[1].voter, colleague, applicant):
-        client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(person)
         page = client.get(link.path, follow=True)
         assert page.status_code == 403
         assert f"Jūs prisijungę kaip {person.email}" in page.content.decode()
@@ -357,7 +357,7 @@ def test_emails_with_a_link_are_for_their_recipient_alone(client, application, a
         own_link = VoteLink.make(application.ballot, founder, founder.voter)
         voting.cast_vote(application, founder.voter, "against", link=own_link)
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     kinds = set()
     names = {founder.voter.email: founder.name for founder in founders}
     for mail in OutgoingMail.objects.all():

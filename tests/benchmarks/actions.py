@@ -85,7 +85,7 @@ def new_client() -> Client:
 
 def client_of(user) -> Client:
     client = new_client()
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     return client
 
 

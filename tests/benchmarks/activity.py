@@ -49,7 +49,7 @@ def create_activity(ballots: int) -> User:
 def session_key(user: User) -> str:
     """Log the user in, and return the value of their session cookie."""
     client = Client()
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     return require_not_none(client.session.session_key)
 
 

@@ -54,7 +54,7 @@ def main(members: int, rounds: int, sizes: Sequence[int]) -> None:
     coordinator = factories.person(is_staff=True, language="lt")
     create_fees()
     client = Client(headers={"host": "127.0.0.1"})
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     files = {size: year_of_credits(size) for size in sizes}
     upload_and_save(client, files[sizes[0]], sizes[0])  # This warms the in-process caches.
     timed = [[upload_and_save(client, files[size], size) for size in sizes] for _ in range(rounds)]

@@ -101,7 +101,7 @@ class Visitor:
         self.client = Client()
         if who:
             person = User.objects.get(email=f"{who}@example.org")
-            self.client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+            self.client.force_login(person)
 
     def look_around(self, home: str, waiting: list[str]) -> None:
         """Crawl from `home` and the URLs in `waiting`, fuzzing each new page."""

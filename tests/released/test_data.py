@@ -237,7 +237,7 @@ def lost(before: list[dict], now: list[dict]) -> list[dict]:
 def _client_of(person: str) -> Client:
     client = Client()
     if person != "nobody":
-        client.force_login(User.objects.get(email=f"{person}@example.org"), "django.contrib.auth.backends.ModelBackend")
+        client.force_login(User.objects.get(email=f"{person}@example.org"))
     return client
 
 

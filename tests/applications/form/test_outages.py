@@ -85,7 +85,7 @@ def test_a_new_application_typed_while_logged_out_waits_too(client, applicant):
 
 
 def test_what_one_person_typed_is_not_shown_to_another_who_logs_in_at_the_same_computer(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     [whose] = re.findall(r'name="person" value="(\d+)"', markup(client.get("/prasymai/naujas/")))
     client.cookies.clear()
     response = client.post("/prasymai/naujas/", {"company_code": "121215434", "seen": "", "person": whose})
@@ -99,7 +99,7 @@ def test_a_vote_typed_by_one_founder_is_not_shown_to_another(client, applicant, 
     path = f"/balsavimai/{factories.voting(applicant, coordinator).pk}/"
     mine = founders[0].voter
     others = founders[1].voter
-    client.force_login(mine, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(mine)
     assert f'name="person" value="{mine.pk}"' in markup(client.get(path))
     sent = {"choice": "against", "comment": "Slapta.", "person": mine.pk}
     for person, shown in ((others, False), (mine, True)):

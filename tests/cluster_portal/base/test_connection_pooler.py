@@ -38,7 +38,7 @@ def test_all_works_behind_a_pooler(client, coordinator):
         if "export" in path:
             assert alfa.name in b"".join(answer).decode()
             assert int(answer["Content-Length"]) > 100  # Content-Length lets a client detect a truncated download.
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     assert [len(download(client, what=what, ending="csv")) > 50 for what in ("members", "people")] == [True, True]
     end_sessions(coordinator)
     assert client.get("/admin/").status_code == 302

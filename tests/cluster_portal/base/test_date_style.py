@@ -39,7 +39,7 @@ def _dates_in_other_styles(client, urls):
 def _log_in(client, email):
     User.objects.filter(email=email).update(language="en")
     person = User.objects.get(email=email)
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     client.cookies[settings.LANGUAGE_COOKIE_NAME] = "en"
     return person
 

@@ -72,7 +72,7 @@ def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
     call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
     connection.check_constraints()  # Otherwise the demo's rows would be checked again after every form.
     person = User.objects.get(email="coordinator@example.org")
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     waiting = [*first_pages(person), HOUSEKEEPING]
     seen: Counter[str] = Counter()
     silent = []

@@ -52,7 +52,7 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
 
 @pytest.mark.parametrize("address", ["applications/application/?submitted_at", "mail/outgoingmail/?created_at"])
 def test_the_link_that_clears_the_filters_of_a_year_leads_to_the_year(address, client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     page = client.get(f"/admin/{address}__year=2026")
     assert page.context["cl"].clear_all_filters_qs.startswith("?")
     assert client.get(f"/admin/{address.partition('?')[0]}{page.context['cl'].clear_all_filters_qs}").status_code == 200
@@ -72,7 +72,7 @@ def test_the_link_that_clears_the_filters_of_a_year_leads_to_the_year(address, c
     ],
 )
 def test_what_no_page_shows_cannot_be_asked_for(question, client, coordinator, superuser):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     assert client.get(f"/admin/{question}").status_code == 400
 
 
@@ -88,7 +88,7 @@ def test_a_list_is_ordered_by_the_columns_that_it_shows(coordinator):
 def test_the_boxes_that_search_as_one_types_give_names_of_what_the_lists_show(client, coordinator, applicant):
     """This applies whichever field of whichever model the autocomplete request names."""
     draft = factories.application(applicant, name="Juodraštis")
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     answered = set()
     for model in admin.site._registry:
         for relation in model._meta.related_objects:

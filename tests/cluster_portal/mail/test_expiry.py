@@ -78,7 +78,7 @@ def test_a_code_that_expires_during_a_run_is_not_sent(sink):
 @pytest.mark.parametrize("status", ["failed", "uncertain"])
 def test_the_desk_does_not_send_an_expired_email_again_and_says_why(client, coordinator, status):
     mail = queued(status=status, valid_for=timedelta())
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     client.post("/admin/mail/outgoingmail/resend/", {"mails": mail.pk, "confirmed": "1"})
     assert state(mail)[0] == status
     assert "nebegalioja" in client.get(f"/admin/mail/outgoingmail/{mail.pk}/change/").text

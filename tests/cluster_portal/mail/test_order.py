@@ -128,7 +128,7 @@ def test_a_failed_confirmation_can_be_sent_again_and_is_wiped_then(sink, event, 
     deliver(sink, REFUSED)
     mail = OutgoingMail.objects.get(status="failed")
     settings.DEMO = True  # In demo mode the desk does not require a second factor.
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     assert event.online_url in mail.text
     for page in ("change", "html"):
         response = client.get(f"/admin/mail/outgoingmail/{mail.pk}/{page}/")

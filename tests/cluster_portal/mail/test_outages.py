@@ -232,7 +232,7 @@ def test_an_address_that_is_refused_stops_nothing(sink):
 
 
 def test_the_desk_says_that_the_server_takes_nothing_and_why(client, coordinator, sink):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     sink.at_sender = "550 5.7.1 klasteris@example.org is not allowed to send"
     queued()
     delivery.deliver_due()

@@ -115,7 +115,7 @@ def test_decisions_always_come_and_carry_no_way_to_leave(client, applicant):
 
 
 def test_a_person_chooses_announcements(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     page = client.get("/paskyra/pranesimai/")
     assert page.context["form"]["announcements"].initial == ["members", "mailings"]
     client.post("/paskyra/pranesimai/", {"announcements": ["news"]})
@@ -124,7 +124,7 @@ def test_a_person_chooses_announcements(client, applicant):
 
 
 def test_a_person_is_told_that_email_does_not_reach_them(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     assert "alert-warning" not in client.get("/paskyra/pranesimai/").content.decode()
     BadAddress.objects.create(address=applicant.email, answer="550 no such person")
     assert "550 no such person" in client.get("/paskyra/pranesimai/").content.decode()

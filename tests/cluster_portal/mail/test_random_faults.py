@@ -398,7 +398,7 @@ def test_an_admission_is_answered_in_time_while_the_broker_is_away(
     application = factories.approved(applicant, coordinator, founders)
     # The steps above would have been committed by now. Their pending wake-up would stand in for that of the admission.
     connection.run_on_commit.clear()
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     with Broker(tmp_path) as broker, broker_at(broker.url):
         if trouble == "hung":
             os.kill(broker.process.pid, signal.SIGSTOP)

@@ -98,7 +98,7 @@ class Person(StatefulBrowser):
     def __init__(self, user: User) -> None:
         super().__init__()
         client = Client()
-        client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(user)
         self.session.cookies.set(portal_settings.SESSION_COOKIE_NAME, client.session.session_key, domain="127.0.0.1")
 
     def fill_in(self, address: str, **typed) -> requests.Response:

@@ -108,7 +108,7 @@ def test_what_no_public_page_shows_leaves_the_generation_alone(founders, coordin
     draft = factories.application(factories.person())
     Application.objects.filter(pk=draft.pk).update(motivation="Kita")
     Subscription.objects.choose("a@example.org", Announcement.NEWS, True, "lt")
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     client.get("/admin/")
     assert query_generation() == before
 

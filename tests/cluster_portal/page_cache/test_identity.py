@@ -18,7 +18,7 @@ def seen(name: str) -> list[bool]:
 
 
 def test_a_changed_name_is_on_the_kept_pages_at_once(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     assert seen("Gamybos inovacijų slėnio klasteris") == [True, False, False, True, False]
     form = filled_in(client.get(ADDRESS))
     changed = {"name_lt": "Upės klasteris", "name_genitive_lt": "Upės klasterio", "name_en": "River cluster"}
@@ -29,7 +29,7 @@ def test_a_changed_name_is_on_the_kept_pages_at_once(client, coordinator):
 
 
 def test_a_preview_is_seen_by_nobody_else_and_leaves_nothing_behind(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     form = filled_in(client.get(ADDRESS))
     shown = client.post(ADDRESS, {**form, "name_lt": "Upės klasteris", "_preview": "1"})
     assert "Upės klasteris" in shown.content.decode()
@@ -39,7 +39,7 @@ def test_a_preview_is_seen_by_nobody_else_and_leaves_nothing_behind(client, coor
 
 def test_the_page_of_a_portal_that_is_being_set_up_is_not_kept(bare, client, superuser):
     assert [Client().get(path).status_code for path in PATHS] == [503] * 5
-    client.force_login(superuser, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(superuser)
     assert client.post(SET_UP, TYPED).status_code == 302
     assert [Client().get(path).status_code for path in PATHS] == [200] * 5
     assert seen(Identity.objects.get().name_lt)[0] is True

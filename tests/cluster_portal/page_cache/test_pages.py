@@ -251,7 +251,7 @@ def test_where_the_generation_is_not_known_the_page_is_made(alfa, caplog):
 
 def test_who_is_logged_in_neither_gets_nor_fills_the_kept_pages(alfa, client):
     person = factories.person(first_name="Vardenė", last_name="Pavardenė")
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     for path in ("/nariai/", "/nariai/alfa/", "/"):
         assert "Vardenė" in client.get(path).content.decode()
     assert kept() == 0
@@ -261,7 +261,7 @@ def test_who_is_logged_in_neither_gets_nor_fills_the_kept_pages(alfa, client):
 
 
 def test_who_has_changed_something_sees_it_at_once(alfa, client):
-    client.force_login(factories.person(), backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(factories.person())
     for summary in ("Antra", "Trečia", "Ketvirta"):
         Member.objects.filter(slug="alfa").update(summary_lt=summary)
         assert summary in client.get("/nariai/alfa/").content.decode()

@@ -299,7 +299,7 @@ def test_a_request_that_is_refused_before_its_path_is_resolved_has_the_language_
 def test_whoever_is_logged_in_is_not_told_to_log_in_for_an_unknown_address(client, applicant):
     advice = "tik prisijungus"
     assert advice in client.get("/nera-tokio/").content.decode()
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     assert advice not in client.get("/nera-tokio/").content.decode()
 
 

@@ -1,4 +1,4 @@
-"""Tests that a log-in hashes a password once, and that the sessions of every release stay valid."""
+"""Tests that a log-in hashes a password once."""
 
 from unittest import mock
 
@@ -23,11 +23,3 @@ def test_a_password_is_hashed_once_whatever_the_address(client, name, password):
         client.post("/paskyra/login/", {"login": f"{name}@example.org", "password": password})
     assert encode.call_count == 1
     assert get_user(client).is_authenticated == ((name, password) == ("known", factories.PASSWORD))
-
-
-@pytest.mark.parametrize(
-    "backend", ["django.contrib.auth.backends.ModelBackend", "allauth.account.auth_backends.AuthenticationBackend"]
-)
-def test_a_session_that_names_either_backend_is_valid(client, backend):
-    client.force_login(factories.person(), backend=backend)
-    assert client.get("/en/account/my-details/").status_code == 200

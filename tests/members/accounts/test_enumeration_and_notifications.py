@@ -151,7 +151,7 @@ def test_the_packages_speak_the_portals_english(client):
 
 
 def test_a_changed_password_is_told_to_its_owner_with_where_it_came_from(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     new = {"oldpassword": factories.PASSWORD, "password1": "kitas-slenis-77"}
     client.post("/paskyra/password/change/", new, headers=BROWSER)
     mail = notice(applicant.email)
@@ -204,7 +204,7 @@ def offered(client) -> dict[str, list[str]]:
 
 def test_only_steps_that_do_something_are_offered_for_an_address(client):
     user = factories.person("sena@example.org")
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     assert offered(client) == {}
     EmailAddress.objects.create(user=user, email="nauja@example.org", verified=True)
     EmailAddress.objects.create(user=user, email="dar@example.org")
@@ -294,7 +294,7 @@ def test_an_address_is_changed_once_the_new_one_is_confirmed(client, language, s
 @BOTH
 def test_a_password_is_changed_only_with_the_old_one(client, language, start):
     user = factories.person(language=language)
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     new = {"password1": "kitas-slenis-77"}
     client.post(f"{start}/password/change/", {"oldpassword": "ne tas", **new})
     user.refresh_from_db()

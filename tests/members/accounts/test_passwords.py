@@ -41,7 +41,7 @@ def test_a_password_that_is_guessed_first_is_refused_with_the_reason(password, w
 
 
 def test_the_form_says_so_in_lithuanian(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     new = {"oldpassword": factories.PASSWORD, "password1": "klasteris-2020"}
     page = client.post("/paskyra/password/change/", new)
     assert "tokie spėjami pirmiausia" in page.content.decode()

@@ -31,7 +31,6 @@ from members.models import AccountChange, User
 from tests.support import factories
 
 pytestmark = pytest.mark.django_db
-BACKEND = "django.contrib.auth.backends.ModelBackend"
 DESK = "/admin/members/member/"
 
 
@@ -86,7 +85,7 @@ def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordina
 def test_a_log_in_without_the_second_factor_that_one_has_does_not_open_the_desk(coordinator):
     codes = enrol(coordinator)  # Once it is set up, it is required even in demo mode.
     without = Client()
-    without.force_login(coordinator, backend=BACKEND)
+    without.force_login(coordinator)
     assert without.get(DESK)["Location"] == f"/paskyra/login/?next={DESK}"
     assert without.get(reverse("my-details")).status_code == 302  # The session has ended.
     assert log_in(coordinator).get(DESK).status_code == 302  # The password alone is not enough.
@@ -159,7 +158,7 @@ def test_the_cluster_decides_whether_the_desk_requires_it_and_a_demo_never_does(
     identity = Identity.objects.get()
     identity.second_factor = second_factor
     identity.save()
-    client.force_login(coordinator, backend=BACKEND)
+    client.force_login(coordinator)
     assert client.get(DESK).status_code == status
     voter = log_in(founders[0].voter)
     asks = "Apsaugokite savo organizacijos balsą"
@@ -171,7 +170,7 @@ def test_the_cluster_decides_whether_the_desk_requires_it_and_a_demo_never_does(
 
 def test_a_new_portal_is_set_up_before_anything_is_required(real, client, bare):
     root = factories.person("root@example.org", is_staff=True, is_superuser=True)
-    client.force_login(root, backend=BACKEND)
+    client.force_login(root)
     assert client.get("/admin/", follow=True).redirect_chain[-1][0] == reverse("admin:identity_set_up")
 
 
@@ -216,14 +215,14 @@ def reset_address(person: User) -> str:
 def test_a_lost_second_factor_is_reset_by_a_superuser_and_the_person(client, coordinator, superuser):
     codes = enrol(coordinator)
     session = log_in(coordinator, codes[0])
-    client.force_login(superuser, backend=BACKEND)
+    client.force_login(superuser)
     offered = [
         reset_address(person) in client.get(f"/admin/members/user/{person.pk}/change/").content.decode()
         for person in (coordinator, superuser)
     ]
     assert offered == [True, False], "only a person with a second factor has one to reset"
     staff = Client()
-    staff.force_login(factories.person(is_staff=True), backend=BACKEND)
+    staff.force_login(factories.person(is_staff=True))
     assert (
         "iš naujo nustatys portalo administratorius"
         in staff.get(f"/admin/members/user/{coordinator.pk}/change/").content.decode()
@@ -258,7 +257,7 @@ def test_one_person_alone_resets_no_second_factor(client, coordinator, superuser
     enrol(coordinator)
     codes = enrol(superuser)
     staff = Client()
-    staff.force_login(factories.person(is_staff=True), backend=BACKEND)
+    staff.force_login(factories.person(is_staff=True))
     assert staff.post(reset_address(coordinator)).status_code == 403
     alone = log_in(superuser, codes[0])
     page = alone.post(reset_address(superuser))

@@ -24,7 +24,6 @@ from tests.support.clients import browser_of
 from tests.support.members.accounts import confirm_access, is_logged_in, link
 
 pytestmark = pytest.mark.django_db
-BACKEND = "django.contrib.auth.backends.ModelBackend"
 OLD = "sena@example.org"
 NEW = "vagies@example.org"
 
@@ -174,7 +173,7 @@ def test_an_address_that_somebody_has_signed_up_with_meanwhile_is_given_back_too
     squatter = User.objects.create_user(OLD, "x")
     EmailAddress.objects.create(user=squatter, email=OLD, primary=True, verified=is_confirmed)
     if is_confirmed:
-        client.force_login(squatter, backend=BACKEND)
+        client.force_login(squatter)
     client.post(stop_link("email_changed"))
     person.refresh_from_db()
     assert (person.email, User.objects.count()) == (OLD, 1)

@@ -265,7 +265,7 @@ def test_an_erased_person_leaves_no_draft_no_session_and_no_name_in_the_log(
     assert "Nepakartojama" in str(LogEntry.objects.values_list("object_repr", flat=True))
     applicant.representations.all().delete()
     elsewhere = Client()
-    elsewhere.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    elsewhere.force_login(applicant)
     sessions = Session.objects.count()
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(page("user_anonymise", applicant.pk))
@@ -372,7 +372,7 @@ def test_the_export_holds_what_the_list_shows(desk):
 
 
 def test_the_export_is_the_coordinators_alone(client, applicant):
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     assert client.get(page("member_export")).status_code == 403
 
 

@@ -414,7 +414,7 @@ def test_a_page_that_shows_another_file_imports_nothing(desk):
 def test_a_file_waits_for_its_person_alone_and_not_for_long(desk, client, coordinator):
     choose(desk, "name\nAlfa\n")
     other = factories.person(is_staff=True)
-    client.force_login(other, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(other)
     assert client.get(PAGE).context["upload"] is None
     Upload.objects.update(changed_at=timezone.now() - UPLOADS_KEPT)
     forget_uploads()

@@ -29,7 +29,7 @@ def part(member: Member) -> Act:
 def posted(member: Member, address: str, person: Any, **typed: str) -> Act:
     """Open the form at the URL `address`, and return the member and a function that submits the form."""
     client = Client()
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(person)
     page = client.get(address).context
     form = page["adminform"].form if "adminform" in page else page["form"]
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}

@@ -35,7 +35,7 @@ def member(db):
 
 def opened(client, user, page=PAGE) -> dict:
     """Log in as `user`, open the page, and return the POST data of its unchanged form."""
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     form = client.get(page).context["form"]
     return {
         name: ", ".join(value) if name in ("offers", "seeks", "certifications") else value
@@ -107,7 +107,7 @@ def test_the_public_contact_person_is_in_no_email_and_no_history(client, member,
 def test_the_coordinator_enters_certificates_and_a_contact_person_whom_the_log_does_not_name(
     client, member, coordinator
 ):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     page = reverse("admin:members_member_change", args=[member.pk])
     form = client.get(page).context["adminform"].form
     data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
@@ -146,9 +146,9 @@ def test_who_edits_as_staff_is_not_told_of_it(client, member, coordinator):
 def test_of_two_who_edit_at_once_the_second_is_told_and_loses_nothing(client, member, people):
     onas = opened(client, people[0])
     petrass = opened(client, people[1])
-    client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[0])
     client.post(PAGE, onas | {"summary_lt": "Onos santrauka"})
-    client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[1])
     answer = client.post(PAGE, petrass | {"summary_lt": "Petro santrauka"})
     page = markup(answer)
     assert Member.objects.get().summary_lt == "Onos santrauka"
@@ -199,7 +199,7 @@ def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coord
     data = opened(client, people[0], RECORD)
     if at_the_desk:
         page = reverse("admin:members_member_change", args=[Member.objects.get().pk])
-        client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(coordinator)
         form = client.get(page).context["adminform"].form
         data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
     assert client.post(page, {**data, "logo": picture()}).status_code == 302
@@ -231,7 +231,7 @@ def timeline(client, member: Member) -> str:
 
 def test_the_members_record_shows_who_changed_what_and_when(client, member, people, coordinator):
     client.post(PAGE, opened(client, people[0]) | {"summary_lt": "Nauja santrauka"})
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     history = timeline(client, member)
     assert "Pakeisti duomenys · Ona Santrauka (lietuviškai): Sena santrauka → Nauja santrauka" in history
     assert "Sukurta" in history
@@ -246,9 +246,9 @@ def test_areas_alone_changed_are_in_the_record_and_told_to_who_edits_next(client
     stale = opened(client, people[1])
     data = opened(client, people[0]) | {"areas": [second.pk]}
     assert client.post(PAGE, data).status_code == 302
-    client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[1])
     assert "Ona" in markup(client.post(PAGE, stale | {"offers": "lazeriai"}))
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     history = timeline(client, member)
     assert f"Pašalinta interesų sritis: {first.name_lt} · Ona Pridėta interesų sritis: {second.name_lt}" in history
     assert f"Pridėta interesų sritis: {first.name_lt}" in history
@@ -303,7 +303,7 @@ def test_who_acts_for_two_members_edits_each_of_them(client, member, people):
     Representative.objects.create(member=other, user=people[0], role="editor")
     left = factories.member("Buvusi", status="former")
     Representative.objects.create(member=left, user=people[0], role="owner")
-    client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[0])
     assert client.get("/mano-organizacija/").url == PAGE
     page = client.get(PAGE)
     assert [one.slug for one in page.context["organisations"]] == ["alfa", "beta"]
@@ -320,9 +320,9 @@ def test_who_acts_for_two_members_edits_each_of_them(client, member, people):
 
 
 def test_who_acts_for_one_member_sees_no_list_of_them(client, member, people):
-    client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[0])
     assert 'id="organisations"' not in client.get(PAGE).content.decode()
-    client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[1])
     factories.member("Beta")
     assert client.get("/mano-organizacija/beta/").status_code == 403
     assert client.post("/mano-organizacija/beta/", {"summary_lt": "Svetima"}).status_code == 403
@@ -351,7 +351,7 @@ def test_the_preview_shows_the_public_page_and_saves_nothing(client, member, peo
 @pytest.mark.slow
 def test_what_is_missing_leads_to_its_field(client, member, people):
     def missing() -> list[str]:
-        client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(people[0])
         return [address for _words, address in client.get(PAGE).context["missing"]]
 
     assert missing() == [
@@ -373,7 +373,7 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
 
 
 def test_what_waits_for_the_coordinator_is_not_called_missing(client, member, people):
-    client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[0])
     addresses = []
     for after in ({"name": "Alfa Nova"}, {"logo": "logos/nova.png", "municipality": "LT-25"}):
         RecordChange.objects.update_or_create(member=member, asked_by=people[0], defaults={"after": after})
@@ -386,7 +386,7 @@ def test_the_public_page_leads_its_own_people_to_the_form(client, member, people
     link = f'href="{PAGE}">Redaguoti</a>'
     assert link not in markup(client.get(address))
     for person, is_own in ((people[1], True), (factories.person(), False)):
-        client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(person)
         assert (link in markup(client.get(address))) is is_own
 
 
@@ -398,7 +398,7 @@ def test_the_history_tells_the_members_people_who_changed_what(client, member, p
 
 
 def test_an_address_that_takes_no_email_is_shown(client, member, people):
-    client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(people[0])
     BadAddress.objects.create(address="petras@example.org", answer="550 no such user")
     BadAddress.objects.create(address="kitas@example.org", answer="550 no such user")
     page = markup(client.get(PAGE))

@@ -115,7 +115,7 @@ def test_one_press_confirms_and_looking_confirms_nothing(client, member, owner, 
 
 def test_saving_the_page_answers_as_well_and_its_button_goes(client, member, owner):
     send_confirmation_requests()
-    client.force_login(owner, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(owner)
     page = reverse("edit-organisation", args=[member.slug])
     assert "Viskas teisinga" in client.get(page).content.decode()
     assert "Viskas teisinga" not in client.post(page, {"summary_lt": "Nauja"}, follow=True).content.decode()
@@ -134,7 +134,7 @@ def test_a_former_owners_link_confirms_nothing(client, member, owner, change):
 
 def test_a_forwarded_link_shows_and_confirms_nothing_while_somebody_else_is_logged_in(client, member, owner):
     send_confirmation_requests()
-    client.force_login(factories.person("jonas@example.org"), backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(factories.person("jonas@example.org"))
     page = client.get(signed_confirmation_url(YearlyConfirmation.objects.get(), owner), follow=True)
     shown = page.wsgi_request.path
     for answer in (page, client.post(shown)):

@@ -62,7 +62,7 @@ def test_a_mailbox_gets_five_emails_an_hour_from_a_client_whatever_it_does():
 
 
 def test_the_desk_corrects_an_address_that_takes_no_email_unless_somebody_has_come_by_it(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     new = User.objects.create_user("klaida@example.org")
     used = factories.person("ona@example.org")
     member = factories.member(contact_email="rastine@example.org")

@@ -34,7 +34,7 @@ NAME = {"first_name": "Petras", "last_name": "Petraitis"}
 def browser(person: User | None = None) -> Any:
     client = Client()
     if person:
-        client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(person)
     return client
 
 
@@ -76,7 +76,7 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
         assert "Priimti kvietimą" not in page.content.decode()
     assert roles_in(alfa) == {("ona@example.org", "owner")}
     person = factories.person("petras@example.org", first_name="Petras", last_name="Petraitis")
-    visitor.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    visitor.force_login(person)
     place = page.request["PATH_INFO"]
     shown = visitor.get(place)
     assert "Priimti kvietimą" in shown.content.decode()

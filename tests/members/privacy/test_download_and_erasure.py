@@ -131,7 +131,7 @@ def somebody(db, coordinator, founders):
 
 def test_one_press_gives_all_that_is_kept(client, somebody):
     OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
-    client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(somebody)
     data, pdf = downloaded(client)
     assert pdf.startswith(b"%PDF")
     person, (organisation,) = data["person"], data["organisations"]
@@ -163,7 +163,7 @@ def test_who_works_on_everything_downloads_it_for_the_person_on_record(client, c
 
 def test_an_editor_gets_nothing_of_the_organisation(client, somebody):
     somebody.representations.update(role="editor")
-    client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(somebody)
     assert downloaded(client)[0]["organisations"] == []
 
 
@@ -172,7 +172,7 @@ def test_nothing_of_an_address_that_was_never_confirmed(client, somebody):
     emails.email_account_created(factories.person(strangers))
     OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
     EmailAddress.objects.create(user=somebody, email=strangers, verified=False)
-    client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(somebody)
     assert strangers not in {mail["to"] for mail in downloaded(client)[0]["person"]["emails"]}
     somebody.representations.all().delete()
     anonymise(somebody)
@@ -181,7 +181,7 @@ def test_nothing_of_an_address_that_was_never_confirmed(client, somebody):
 
 def test_a_rejection_is_not_told_by_the_download(client, applicant, coordinator, founders):
     factories.rejected(applicant, coordinator, founders)
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     (application,) = downloaded(client)[0]["person"]["applications"]
     assert (application["public_status"], application["told_on"], application["told_reason"]) == ("voting", None, "")
 

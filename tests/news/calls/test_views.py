@@ -78,7 +78,7 @@ def test_a_refusal_keeps_what_was_typed(clock, why):
 def test_what_was_typed_waits_for_the_next_log_in(client, members):
     factories.call()
     assert client.post(FORM, {"member": members["Alfa"].pk, "text": "Nepakartojama"}).status_code == 302
-    client.force_login(User.objects.get(email="alfa@example.org"), backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(User.objects.get(email="alfa@example.org"))
     assert filled_in(client.get(FORM), "text")["text"].strip() == "Nepakartojama"
 
 

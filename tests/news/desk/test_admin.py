@@ -42,7 +42,7 @@ def test_two_posts_of_one_title_written_at_once_get_an_address_each(coordinator)
     first = Client()
     second = Client()
     for desk in (first, second):
-        desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+        desk.force_login(coordinator)
     answer = after(lambda: first.post(ADD, data()), lambda: second.post(ADD, data()))
     assert answer.status_code == 302
     assert sorted(Post.objects.values_list("slug", flat=True)) == ["azuolu-svente", "azuolu-svente-2"]

@@ -19,7 +19,6 @@ from tests.support.markup import markup
 pytestmark = pytest.mark.django_db
 PUBLISH = "/admin/news/post/publish/"
 TAKE_BACK = "/admin/news/post/take-back/"
-BACKEND = "django.contrib.auth.backends.ModelBackend"
 
 
 @pytest.fixture
@@ -193,7 +192,7 @@ def test_one_tick_emails_the_members_too_when_the_post_appears_and_nobody_twice(
     assert "Tada bus išsiųsti ir laiškai." in done.content.decode()
     assert desk.get(page).context["step"]["to_members"].value() is True
     # Staff without the members area can neither request the emails to members nor cancel a colleague's request.
-    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]), backend=BACKEND)
+    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]))
     assert "to_members" not in desk.get(page).context["step"].fields
     desk.post(page, {"is_mailed": "on", "at": tomorrow})
     assert (mailed(), Mailing.objects.count()) == ([], 0)
@@ -219,7 +218,7 @@ def test_a_post_that_is_taken_back_and_published_again_goes_to_the_members_only_
     planned = post()
     desk.post(f"{PUBLISH}?post={planned.pk}", {"to_members": "on", "at": typed(timezone.now() + timedelta(days=1))})
     desk.post(f"{TAKE_BACK}?post={planned.pk}")
-    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]), backend=BACKEND)
+    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]))
     desk.post(f"{PUBLISH}?post={planned.pk}")
     assert mailed() == []
 

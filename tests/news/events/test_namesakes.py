@@ -33,7 +33,7 @@ def listed(event) -> list[tuple[str, str]]:
 
 
 def log_in(client, who: str):
-    client.force_login(Respondent(f"{who}@example.org").account(), "django.contrib.auth.backends.ModelBackend")
+    client.force_login(Respondent(f"{who}@example.org").account())
     return client
 
 

@@ -207,7 +207,7 @@ def test_a_members_person_who_is_logged_in_registers_on_the_page_and_no_other_si
     ona = factories.person("ona@example.org", first_name="Ona", last_name="O")
     Representative.objects.create(member=factories.member("Alfa"), user=ona, role="editor")
     client = Client(enforce_csrf_checks=True)
-    client.force_login(ona, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(ona)
     page = client.get(PAGE)
     assert ("Ona O</textarea>" in markup(page), "organisation" in page.context["form"].fields) == (True, False)
     assert client.post(FORM, {"names": "Ona O"}).status_code == 403

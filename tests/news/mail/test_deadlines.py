@@ -124,7 +124,7 @@ def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, 
     url = reverse("admin:news_post_overview", args=[post.pk])
     for day, is_said in [(7, False), (9, True)]:
         clock.set_to(at(day, 12))
-        desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+        desk.force_login(coordinator)
         assert ("neišsiųsta el. paštu" in desk.get(url).text.lower()) == is_said
     queue_invitations(post, [Recipient("ona@example.org", "lt")], Announcement.NEWS)
     assert "neišsiųsta el. paštu" not in desk.get(url).text.lower()

@@ -216,7 +216,7 @@ def test_an_author_whose_member_is_suspended_while_sending_gets_the_text_to_copy
 
 def test_the_text_survives_an_expired_session_and_is_sent_only_by_another_press(client, author):
     client.post(NEW, {**NEWS, "body_html": "<p>Dažome plieną.</p>", "person": author.pk})
-    client.force_login(author, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(author)
     page = client.get(NEW)
     assert not Proposal.objects.exists()
     client.post(NEW, form_data(page))

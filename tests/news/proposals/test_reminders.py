@@ -27,7 +27,7 @@ def test_the_staff_hear_once_of_a_waiting_proposal_whose_day_is_near(kind, clock
         remind_of_proposals()
         assert [mail.to for mail in OutgoingMail.objects.all()] == expected
 
-    desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    desk.force_login(coordinator)
     url = reverse("admin:news_post_proposal_return", args=[near.pk])
     desk.post(url, filled_in(desk.get(url), "note") | {"note": "Ne"})
     assert OutgoingMail.objects.get(to=coordinator.email).status == "discarded"

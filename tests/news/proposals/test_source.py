@@ -58,7 +58,7 @@ def test_the_members_page_shows_its_members_only_posts_only_to_those_who_may_rea
     factories.call(title_lt="Tik nariams skirta paieška", member=alfa, is_from_member=True, members_only=True)
     reader = factories.person()
     assert not client.get(alfa.get_absolute_url()).context["posts"]
-    client.force_login(reader, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(reader)
     assert not client.get(alfa.get_absolute_url()).context["posts"]
     Representative.objects.create(member=factories.member(), user=reader, role="editor")
     assert "Tik nariams skirta paieška" in client.get(alfa.get_absolute_url()).text

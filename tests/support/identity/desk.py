@@ -11,7 +11,6 @@ from PIL import Image
 from cluster_portal.identity.models import Identity
 from tests.support.markup import markup
 
-BACKEND = "django.contrib.auth.backends.ModelBackend"
 ADDRESS = "/admin/identity/identity/1/change/"
 
 

@@ -19,7 +19,7 @@ ONA = "ona@example.org"
 
 def confirm_access(client, user, start="/paskyra"):
     """Log in and reauthenticate with the password, as every change to an account requires."""
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(user)
     client.post(f"{start}/reauthenticate/", {"password": factories.PASSWORD})
 
 

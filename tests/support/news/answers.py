@@ -22,7 +22,5 @@ def said(call) -> dict[str, str]:
 
 def logged_in(who: str) -> Client:
     client = Client()
-    client.force_login(
-        User.objects.get(email=f"{who}@example.org"), backend="django.contrib.auth.backends.ModelBackend"
-    )
+    client.force_login(User.objects.get(email=f"{who}@example.org"))
     return client

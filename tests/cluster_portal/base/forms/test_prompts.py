@@ -188,9 +188,7 @@ def people(applicant, client):
 
     def enter(role, name):
         if role != "anonymous":
-            client.force_login(
-                {"applicant": applicant, "owner": owner}[role], backend="django.contrib.auth.backends.ModelBackend"
-            )
+            client.force_login({"applicant": applicant, "owner": owner}[role])
         name, *step = name.split()
         of = {"applications:section": [draft.pk, *step], "applications:review": [draft.pk]}
         its_pages = dict.fromkeys(("edit-organisation", "organisation-record", "leave-cluster"), (member.slug,))

@@ -166,7 +166,7 @@ def test_who_took_too_long_or_refuses_cookies_is_told_what_to_do_and_gets_back_w
 
 def test_looking_at_the_link_of_another_account_logs_nobody_out(client, applicant, founders):
     link, _form = log_in_unconfirmed(client, founders)
-    client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(applicant)
     client.get(link, follow=True)
     assert client.session["_auth_user_id"] == str(applicant.pk)
 

@@ -89,7 +89,7 @@ def test_what_cannot_be_stored_is_told_at_its_file(
     member = factories.member("Alfa", company_code="121215434", kind="company")
     Representative.objects.create(member=member, user=applicant, role="owner")
     asked = opened(client, applicant) | {"name": "Alfa Nova"}
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(coordinator)
     changed = record(client, member, summary_lt="Dar rašoma")
     votes = votes_form_data({founders[0]: "for"})
     by_coordinator = [
@@ -105,7 +105,7 @@ def test_what_cannot_be_stored_is_told_at_its_file(
         for model in (Attachment, Scan):  # These fields chose their storage when the models were loaded.
             monkeypatch.setattr(model._meta.get_field("file"), "storage", storages["private"])
         answers = [(path, client.post(path, sent), typed) for path, sent, typed in by_coordinator]
-        client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
+        client.force_login(applicant)
         answers += [(path, client.post(path, sent), typed) for path, sent, typed in by_applicant]
     for path, answer, typed in answers:
         page = answer.content.decode()

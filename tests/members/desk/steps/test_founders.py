@@ -199,7 +199,7 @@ def test_only_an_active_member_becomes_a_founder(desk, status):
 
 def test_there_is_no_other_change_and_it_is_the_desks(desk, client, founders):
     assert desk.get(step(founders[0], "crown")).status_code == 404
-    client.force_login(founders[2].voter, backend="django.contrib.auth.backends.ModelBackend")
+    client.force_login(founders[2].voter)
     assert client.post(step(founders[0], "coordinate")).status_code == 403
     assert Member.objects.get(is_coordinator=True) == founders[2]
 
