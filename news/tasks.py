@@ -9,6 +9,7 @@ from django.utils import timezone
 
 from news import pictures
 from news.calls.reminders import remind_staff_of_closing_calls
+from news.events import access
 from news.events.reminders import send_event_reminders
 from news.kinds import NewsKind, registered_kinds
 from news.mail import audiences, confirmations, emails
@@ -95,6 +96,11 @@ def mail_new_posts() -> int:
 def remind_of_events() -> None:
     """Email a reminder to the people who have a place at tomorrow's events."""
     send_event_reminders()
+
+
+@shared_task
+def cancel_registrations_of_outsiders() -> None:
+    access.cancel_leftover_registrations()
 
 
 @shared_task

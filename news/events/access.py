@@ -7,6 +7,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.database import lock_table
 from members.models import Member
 from members.people.access import AccessLoss, access_loss_for_membership
 from members.people.represented import members_represented_by
@@ -99,15 +100,31 @@ def _move_registrations_to_corrected_address(loss: AccessLoss) -> None:
             emails.notify_of_registration(post, list(upcoming.filter(post=post)))
 
 
-def cancel_registrations_of_outsiders(post: Post) -> None:
-    """Cancel the coming event's registrations of people who lost access while it admitted guests or had started."""
-    if not post.is_ahead:
+def cancel_leftover_registrations() -> None:
+    """Cancel the leftover registrations of people who have lost member access, at coming events without guests.
+
+    The people are emailed, and their places go to the waiting list. `outsiders.py` says how they arise.
+    """
+    if not _unhandled_access_losses():
         return
-    for member, address in {(row.member, row.email) for row in registrations_of_outsiders(post)}:
+    with transaction.atomic():
+        # The lock keeps a member from being readmitted meanwhile.
+        lock_table(Member)
+        for loss in _unhandled_access_losses():
+            cancel_affected_registrations(loss)
+
+
+def _unhandled_access_losses() -> list[AccessLoss]:
+    """Return an `AccessLoss` for each removed person or inactive member that is still registered for a coming event."""
+    events = Post.objects.filter(pk__in=_registrations_needing_access().values("post"))
+    outsiders = {(row.member, row.email) for post in events for row in registrations_of_outsiders(post)}
+    losses = []
+    for member, address in outsiders:
         if member and member.status == Member.Status.ACTIVE:
-            cancel_affected_registrations(AccessLoss(member, {address}, Respondent(address).known_name()))
+            losses.append(AccessLoss(member, {address}, Respondent(address).known_name()))
         elif member:
-            cancel_affected_registrations(access_loss_for_membership(member))
+            losses.append(access_loss_for_membership(member))
+    return losses
 
 
 def _registrations_needing_access() -> QuerySet[Registration]:

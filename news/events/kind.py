@@ -14,7 +14,6 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.required import require_not_none
 from members.models import User
 from news.events import calendar, registration_views, status_labels, views
-from news.events.access import cancel_registrations_of_outsiders
 from news.events.desk import overview, validation
 from news.events.desk.after_edit import clear_arrivals_if_postponed, notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
@@ -81,7 +80,6 @@ class EventKind(PostKind):
             warn_of_remaining_guests(request, post)
         if has_changed:
             clear_arrivals_if_postponed(request, post)
-            cancel_registrations_of_outsiders(post)
             notify_of_change(request, post, before)
 
     # The rest of the desk

@@ -1,7 +1,8 @@
 """Finding people who have lost access but are still registered for an event that admits no guests.
 
-`access.py` cancels their registrations only for coming events. Those for an event that has started stay on record, so
-code that emails the participants or opens the event's page to them checks here.
+`access.py` cancels such registrations when a person loses access, but not at an event that has started. They also arise
+when an event stops admitting guests or is postponed, and when members are merged. So code that gives a place, sends an
+email or shows the link to join checks here as well.
 """
 
 from django.db.models import Q

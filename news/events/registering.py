@@ -18,8 +18,10 @@ from members.models import User
 from members.people.represented import members_represented_by, was_removed
 from news.events import emails
 from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
+from news.events.outsiders import registrations_of_outsiders
 from news.mail.emails import cancel_unsent_announcements, requeue_invitations_if_edited, requeue_unsent_invitations
 from news.models import Post, Registration
+from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent
 
 State = Registration.State
@@ -193,6 +195,14 @@ def _save_and_confirm_registrations(
     return rows
 
 
+def eligible_waiting_list(post: Post) -> RegistrationQuerySet:
+    """Return the event's waiting list in order, without people who no longer represent an active member.
+
+    If the event admits guests, nobody is left out.
+    """
+    return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
+
+
 def fill_places_from_waiting_list(post: Post) -> list[Registration]:
     """Give the free places to the people who have waited longest, email them, and return their registrations.
 
@@ -202,7 +212,7 @@ def fill_places_from_waiting_list(post: Post) -> list[Registration]:
     """
     next_ones = []
     if post.is_ahead:
-        next_ones = list(post.registrations.waiting()[: post.free_places()])
+        next_ones = list(eligible_waiting_list(post)[: post.free_places()])
     set_status(next_ones, State.COMING)
     emails.notify_moved_off_waiting_list(post, next_ones)
     return next_ones

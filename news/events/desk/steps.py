@@ -189,7 +189,7 @@ class RegistrationStep(EventStep):
         """Return the waiting registration, if any, that gets the place if `row` is cancelled."""
         if not self.record.is_ahead or row.status != Registration.State.COMING:
             return []
-        return list(self.record.registrations.waiting()[:1])
+        return list(registering.eligible_waiting_list(self.record)[:1])
 
     def describe_who_gets_place(self, row: Registration) -> list[str]:
         """Return sentences that name the waiting person who gets the place if the registration `row` is cancelled.
@@ -206,13 +206,13 @@ class GivePlace(RegistrationStep):
     log_message = gettext_noop("An extra place was given.")
 
     def preview(self) -> Preview:
-        row = self.selected_registration(self.record.registrations.waiting())
+        row = self.selected_registration(registering.eligible_waiting_list(self.record))
         sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
         return Preview([sentence, *describe_unreachable_people([row])], registration_recipients([row]))
 
     def take(self, by: User) -> str:
         """Add a place to the event for the chosen waiting person, email them, and return the success message."""
-        row = self.selected_registration(self.record.registrations.waiting())
+        row = self.selected_registration(registering.eligible_waiting_list(self.record))
         registering.give_extra_place(self.record, row)
         return gettext("Given a place: %(names)s.") % {"names": row}
 

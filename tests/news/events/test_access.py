@@ -19,11 +19,11 @@ from members.people.roles import set_roles
 from members.permissions import lock_and_check_is_voter
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
-from news.events import registering
+from news.events import emails, registering
 from news.mail.audiences import all_members_audience
 from news.mail.emails import send_post
 from news.models import Post, Registration
-from news.upgrading import convert_old_rows
+from news.tasks import cancel_registrations_of_outsiders
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.members.access import previewed_step
@@ -248,7 +248,7 @@ def test_the_members_form_at_the_desk_says_beforehand_which_places_a_new_contact
 def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):
     set_roles(alfa, ona(), [], ona())
     registering.add_by_hand(meeting, Registration(name="Ona", member=alfa, email="ona@example.org", language="lt"))
-    convert_old_rows()
+    cancel_registrations_of_outsiders()
     assert (statuses(meeting), was_sent_the_link("ona")) == ({"Ona": "coming"}, True)
 
 
@@ -279,49 +279,33 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
-def lose_access(how, alfa):
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_who_lost_access_before_the_event_closed_to_guests_gets_neither_a_place_nor_the_link(how, alfa, beta):
+    meeting = factories.event(places=1, online_url=JOIN)
+    represent(beta, "cezaris")
+    [first] = register(meeting, "benas")
+    register(meeting, "ona")
+    register(meeting, "cezaris")
     if how == "ended":
         apply_step_by_kind(alfa, "end", reason="Išeina")
     else:
         set_roles(alfa, ona(), [], ona())
+    Post.objects.update(admits_guests=False)
+    meeting.refresh_from_db()
+    registering.cancel(meeting, first.pk)
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "waiting", "Cezaris": "coming"}
 
-
-@pytest.mark.parametrize("how", ["ended", "removed"])
-def test_who_loses_access_after_the_start_stays_on_record_without_the_link(how, alfa, beta):
-    meeting = factories.event(admits_guests=False, online_url=JOIN)
-    register(meeting, "ona")
-    register(meeting, "benas")
-    Post.objects.update(starts_at=timezone.now() - timedelta(minutes=5))
-    lose_access(how, alfa)
-    assert statuses(meeting) == {"Ona": "coming", "Benas": "coming"}
-    assert JOIN in Client().get(link(meeting, "benas"), follow=True).content.decode()
+    Post.objects.update(places=2)
+    meeting.registrations.filter(name="Ona").update(status="coming")
+    emails.email_reminder(meeting, {"ona@example.org"})
+    assert not was_sent_the_link("ona")
+    assert JOIN in Client().get(link(meeting, "cezaris"), follow=True).content.decode()
     assert JOIN not in Client().get(link(meeting, "ona"), follow=True).content.decode()
     Post.objects.update(members_only=True, status="members")
     assert Client().get(link(meeting, "ona"), follow=True).status_code == 410
 
-
-@pytest.mark.parametrize("how", ["ended", "removed"])
-def test_closing_an_event_to_guests_frees_the_places_of_those_who_have_lost_access(how, alfa, beta, desk):
-    meeting = factories.event(places=1)
-    register(meeting, "ona")
-    register(meeting, "benas")
-    lose_access(how, alfa)
-    assert statuses(meeting) == {"Ona": "coming", "Benas": "waiting"}
-    save_at_desk(desk, reverse("admin:news_post_change", args=[meeting.pk]), admits_guests=None)
-    assert statuses(meeting) == {"Ona": "cancelled", "Benas": "coming"}
-
-
-@pytest.mark.parametrize("how", ["ended", "removed"])
-def test_an_upgrade_frees_the_places_that_version_1_1_0_left_to_outsiders(how, alfa, beta, meeting):
-    register(meeting, "ona")
-    register(meeting, "benas")
-    if how == "ended":
-        Member.objects.filter(pk=alfa.pk).update(status="former")
-    else:
-        ona().representations.all().delete()
-    call_command("migrate", verbosity=0)
-    assert statuses(meeting) == {"Ona": "cancelled", "Benas": "coming"}
-    assert not was_sent_the_link("ona")
+    cancel_registrations_of_outsiders()
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "cancelled", "Cezaris": "coming"}
 
 
 @pytest.mark.parametrize("is_closed_early", [False, True])
