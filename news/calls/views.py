@@ -168,11 +168,14 @@ def handle_answer_form(
     if is_sent:
         data = request.POST
 
+    account = person.logged_in_account(request.user)
     represented = members_represented_by(person.email)
     member = next((one for one in represented if str(one.pk) == data.get("member")), None)
     if is_sent and member:
         post.render_ahead()
-        # Lock the member before the post. A merge locks them in this order, so the two cannot deadlock.
+        # Lock the account, the member and the post. A merge and a loss of access keep this order too, so none deadlock.
+        if account:
+            lock_for_share(User.objects.filter(pk=account.pk))
         if not lock_for_share(represented.filter(pk=member.pk)):
             member = None
         post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
@@ -186,7 +189,6 @@ def handle_answer_form(
             messages.success(request, gettext("Your answer has been withdrawn."))
             return afterwards
         if form.is_valid():
-            account = person.logged_in_account(request.user)
             text = form.cleaned_data["text"]
             saved = save_answer(post, form.member, text, person, author=form.author, account=account)
             messages.success(request, _answer_saved_message(saved, form.author))

@@ -85,7 +85,9 @@ def register(
     Raises RegistrationRefused if registration is closed, `person` may not register, or the email address would have
     more than `NAMES_MAX` registrations.
     """
-    # Lock the members before the post. A loss of access locks them in this order, so the two cannot deadlock.
+    # Lock the account, the members and the post. A loss of access locks them in this order, so the two cannot deadlock.
+    if account:
+        lock_for_share(User.objects.filter(pk=account.pk))
     lock_for_share(members_represented_by(person.email))
     post = lock_post(post.pk)
     if post.is_hidden or not post.is_event:

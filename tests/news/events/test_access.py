@@ -279,6 +279,20 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("kind", ["event", "call"])
+def test_a_response_waits_for_whoever_closes_its_account_without_holding_the_member(kind, alfa):
+    post = factories.event() if kind == "event" else factories.call()
+    browser = logged_in("ona")
+    answer = after(
+        lambda: User.objects.select_for_update().get(first_name="Ona"),
+        lambda: browser.post(link(post, "ona"), {"names": "Ona", "text": "Galime.", "member": alfa.pk}),
+        then=lambda: Member.objects.select_for_update(nowait=True).get(pk=alfa.pk),
+    )
+    assert answer.status_code == 302
+    assert [row.account for row in (*post.registrations.all(), *post.answers.all())] == [ona()]
+
+
 @pytest.mark.parametrize("how", ["ended", "removed"])
 def test_who_lost_access_before_the_event_closed_to_guests_gets_neither_a_place_nor_the_link(how, alfa, beta):
     meeting = factories.event(places=1, online_url=JOIN)
