@@ -32,8 +32,9 @@ COUNT_MAX = 100_000
 FULL_LINES = (35, 140)
 # XML forbids these characters, but a bank may pass them on from a payer's text.
 FORBIDDEN = re.compile(rb"[\x00-\x08\x0b\x0c\x0e-\x1f]|\xef\xbf[\xbe\xbf]|&#(?:0*(?:[12]?\d|3[01])|x0*1?[\dA-Fa-f]);")
+LITHUANIAN_LETTERS = "|".join("ąčęėįšųūžĄČĘĖĮŠŲŪŽ").encode()
 # The file states a one-byte encoding, but has Lithuanian letters in UTF-8. The parser would garble them unnoticed.
-MISSTATED = re.compile(rb"<\?xml[^>]{1,50}encoding=.(?:windows|iso)-.*[\xc4\xc5][\x80-\xbf]", re.IGNORECASE | re.DOTALL)
+MISSTATED = re.compile(rb"<\?xml[^>]{1,50}encoding=.(?!utf).*(?:%s)" % LITHUANIAN_LETTERS, re.IGNORECASE | re.DOTALL)
 
 
 class CamtPart(TypedDict):
