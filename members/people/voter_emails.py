@@ -24,14 +24,14 @@ def email_voters_changed(changes: dict[Member, list[VoterEvent]]) -> None:
 
     `changes` has the history rows of one transaction, by founder.
     """
-    events = [event for of_member in changes.values() for event in of_member]
+    events = [event for of_founder in changes.values() for event in of_founder]
     by = None
     if user_pk := acting_user_pk(events[0]):
         by = User.objects.filter(pk=user_pk).first()
     announced: dict[User, dict[Member, list[VoterEvent]]] = defaultdict(dict)
-    for founder, of_member in changes.items():
-        for person in _people_to_notify(founder, of_member):
-            announced[person][founder] = of_member
+    for founder, of_founder in changes.items():
+        for person in _people_to_notify(founder, of_founder):
+            announced[person][founder] = of_founder
     for event in events:
         if event.pgh_label == "appointed" and event.user.is_active:
             others = {}
@@ -42,8 +42,8 @@ def email_voters_changed(changes: dict[Member, list[VoterEvent]]) -> None:
         if _may_combine(person, {CHANGED}, into=SEVERAL_CHANGED):
             _email_announcement(person, theirs, by)
         else:
-            for founder, of_member in theirs.items():
-                _email_announcement(person, {founder: of_member}, by)
+            for founder, of_founder in theirs.items():
+                _email_announcement(person, {founder: of_founder}, by)
 
 
 def email_founder_status_changed(founder: Member, by: User | None) -> None:
