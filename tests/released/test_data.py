@@ -20,7 +20,7 @@ from applications.models import Application, DecisionRule, Minutes, Question
 from applications.workflow import balloting, joining, voting
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
-from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, verify_archive
@@ -250,12 +250,11 @@ def lacking(version: str) -> Iterator[str]:
             yield from (f"{path}: {text}" for text in words if text not in page)
 
 
-def refused_links() -> Iterator[str]:
-    """Try one signed link of each kind from the stored emails, and yield the paths of those that are refused.
+def refused_links(texts: str) -> Iterator[str]:
+    """Try one signed link of each kind in the archive's emails, and yield the paths of those that are refused.
 
     The links were signed with the tests' SECRET_KEY.
     """
-    texts = "\n".join(Content.objects.values_list("text", flat=True))
     links = dict(re.findall(r"^http://[\d.:]+(/\S+/)([\w:-]{40,}/)$", texts, re.M))
     assert len(links) > 5
     for path, key in links.items():
@@ -453,6 +452,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             del before["operations_heartbeat"], before["public_mark"]
             if version in BEFORE_FEES:
                 _expect_fees_area(before["members_user"])
+            emailed = "\n".join(content["text"] for content in before["mail_content"])
             _expect_conversions(before)
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
@@ -464,7 +464,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 name: sha256(upload_storages().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP
             }
             assert files == {name: manifest.parts[name][1] for name in files}
-            assert [*lacking(version), *refused_links()] == []
+            assert [*lacking(version), *refused_links(emailed)] == []
             if version != "1.0.0":  # Each archive is made from the one before it.
                 _check_what_came_with_1_1_0(version)
             assert all(

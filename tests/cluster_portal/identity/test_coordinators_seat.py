@@ -10,11 +10,11 @@ from members.desk.steps.founders import AppointCoordinator, RevokeFounderStatus
 from members.models import Member
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.identity.set_up import ADDRESS, TYPED
+from tests.support.identity.set_up import ADDRESS, SUBMITTED
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
-COUNCIL = TYPED | {"admitting_body": "council", "vocabulary": "false"}
+COUNCIL = SUBMITTED | {"admitting_body": "council", "vocabulary": "false"}
 WITHOUT_SEAT = COUNCIL | {"coordinator": "Biuras", "coordinator_has_no_seat": "on"}
 
 

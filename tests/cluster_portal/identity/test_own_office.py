@@ -8,7 +8,7 @@ from cluster_portal.identity.cluster_file import FileRefused, load
 from cluster_portal.identity.models import Identity
 from members.models import Member
 from tests.support.identity.desk import faults, save, stored
-from tests.support.identity.set_up import ADDRESS, TYPED
+from tests.support.identity.set_up import ADDRESS, SUBMITTED
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -24,7 +24,7 @@ def desk(client, superuser):
 
 
 def test_the_set_up_asks_for_the_details_that_the_pages_then_show(bare, desk):
-    typed = TYPED | {"coordinator": "", "vocabulary": "false"}
+    typed = SUBMITTED | {"coordinator": "", "vocabulary": "false"}
     assert set(desk.post(ADDRESS, typed).context["form"].errors) == set(OFFICE)
     desk.post(ADDRESS, typed | OFFICE | {"official_name_lt": "Asociacija „Mediena“"})
     assert not Member.objects.filter(is_coordinator=True).exists()

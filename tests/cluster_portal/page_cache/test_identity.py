@@ -6,7 +6,7 @@ from django.test import Client
 from cluster_portal.identity.models import Identity
 from tests.support.identity.desk import ADDRESS, filled_in
 from tests.support.identity.set_up import ADDRESS as SET_UP
-from tests.support.identity.set_up import TYPED
+from tests.support.identity.set_up import SUBMITTED
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping", "tiny_default_vocabulary")]
 PATHS = ("/", "/en/about/", "/itraukti/siena/", "/naujienos/atom.xml", "/en/news/atom.xml")
@@ -40,6 +40,6 @@ def test_a_preview_is_seen_by_nobody_else_and_leaves_nothing_behind(client, coor
 def test_the_page_of_a_portal_that_is_being_set_up_is_not_kept(bare, client, superuser):
     assert [Client().get(path).status_code for path in PATHS] == [503] * 5
     client.force_login(superuser)
-    assert client.post(SET_UP, TYPED).status_code == 302
+    assert client.post(SET_UP, SUBMITTED).status_code == 302
     assert [Client().get(path).status_code for path in PATHS] == [200] * 5
     assert seen(Identity.objects.get().name_lt)[0] is True

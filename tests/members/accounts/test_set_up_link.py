@@ -14,10 +14,10 @@ from cluster_portal.identity.models import Identity
 from members.accounts.set_up_link import issue_set_up_url
 from members.models import User
 from tests.support import factories
-from tests.support.identity.set_up import TYPED
+from tests.support.identity.set_up import SUBMITTED
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("bare", "trial")]
-FORM = {**TYPED, "vocabulary": "false", "first_name": "Rūta", "last_name": "Rugienė", "email": "Ruta@Example.org"}
+FORM = {**SUBMITTED, "vocabulary": "false", "first_name": "Rūta", "last_name": "Rugienė", "email": "Ruta@Example.org"}
 
 
 def open_link(client) -> str:
