@@ -285,12 +285,12 @@ class DeskAdmin(admin.ModelAdmin):
             return []
         return [{"changed": {"fields": changed}}]
 
-    def log_done(self, request: HttpRequest, record: models.Model, what: str) -> None:
+    def log_done(self, request: HttpRequest, record: models.Model, what: str) -> LogEntry:
         """Add an entry about the record to the admin log. `what` is an untranslated message (use `gettext_noop`).
 
         Unlike `log_change`, this does not copy the record's name into the log.
         """
-        LogEntry.objects.create(
+        return LogEntry.objects.create(
             user_id=require_not_none(request.user.pk),
             content_type=ContentType.objects.get_for_model(record),
             object_id=str(record.pk),

@@ -1,9 +1,12 @@
-"""Saved filters and a free-text filter for the desk's lists."""
+"""Saved filters and the kinds of filter that are shared by the desk's lists."""
+
+from typing import Any
 
 from django import forms
 from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
+from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
@@ -36,6 +39,17 @@ class SavedFilterForm(Prompts, forms.Form):
     def clean_query(self) -> str:
         """Return the query string with its parameters sorted, dropping the page number and internal ones."""
         return canonical_query_string(QueryDict(self.cleaned_data["query"]))
+
+
+class OpenByDefaultFilter(admin.SimpleListFilter):
+    """A filter by status whose list shows the open records, and not all, while nothing is chosen."""
+
+    title = _("status")
+    open_label: str | Promise = _("open")
+
+    def choices(self, changelist: Any) -> Any:
+        default, *others = super().choices(changelist)
+        return [{**default, "display": self.open_label}, *others]
 
 
 class TextFilter(admin.SimpleListFilter):

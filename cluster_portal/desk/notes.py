@@ -1,6 +1,6 @@
 """The admins for the staff's notes and tasks.
 
-Both appear on the page of the member, person or application that they concern. Tasks also appear on the start page.
+Both appear on the page of the record that they concern. Tasks also appear on the start page.
 """
 
 from datetime import timedelta
@@ -23,6 +23,7 @@ from django.views.decorators.http import require_POST
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
+from cluster_portal.desk.filters import OpenByDefaultFilter
 from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, staff_with_access, works_on
@@ -201,19 +202,12 @@ class NoteAdmin(AboutAdmin):
         super().save_model(request, obj, form, change)
 
 
-class DoneFilter(admin.SimpleListFilter):
-    """A list filter that shows open tasks by default, and completed ones on request."""
-
-    title = _("status")
+class DoneFilter(OpenByDefaultFilter):
     parameter_name = "done"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
         """Offer the choice "done". Open tasks are the default and need no choice of their own."""
         return [("yes", pgettext_lazy("tasks", "done"))]
-
-    def choices(self, changelist: Any) -> Any:
-        default, *others = super().choices(changelist)
-        return [{**default, "display": _("open")}, *others]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
         return queryset.filter(done_at__isnull=self.value() != "yes")

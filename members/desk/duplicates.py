@@ -89,14 +89,14 @@ def _possible_duplicate_q(organisation: Organisation, model: type[Organisation])
         condition |= Q(company_code__in=[organisation.company_code, *codes_one_typo_away(organisation.company_code)])
     if organisation.vat_code:
         condition |= Q(vat_code=organisation.vat_code)
-    if domains := _website_and_email_domains(organisation):
+    if domains := website_and_email_domains(organisation):
         for name in FIELDS_WITH_DOMAIN:
             if hasattr(model, name):
                 condition |= Q(In(domain_expression(name), sorted(domains)))
     return condition
 
 
-def _website_and_email_domains(organisation: Organisation) -> set[str]:
+def website_and_email_domains(organisation: Organisation) -> set[str]:
     domains = {domain_of_url_or_email(getattr(organisation, name, "")) for name in FIELDS_WITH_DOMAIN}
     return domains - SHARED_DOMAINS - {""}
 
@@ -137,7 +137,7 @@ def _describe_similarities(one: Organisation, other: Organisation) -> list[str]:
     elif getattr(other, "likeness", 0) >= SIMILAR_NAME_THRESHOLD:
         reasons.append(_("a similar name"))
 
-    common_domains = _website_and_email_domains(one) & _website_and_email_domains(other)
+    common_domains = website_and_email_domains(one) & website_and_email_domains(other)
     if common_domains:
         website_domain = domain_of_url_or_email(one.website)
         if website_domain in common_domains and website_domain == domain_of_url_or_email(other.website):
