@@ -12,6 +12,8 @@ The verbs are in `workflow/`:
 `counting.py` works out a ballot's result, and `ballot/` has the voter's pages. `terms.py` says how far an approved
 applicant is. `double_roles.py` says from which voters a result is hidden, because they act for the applicant.
 
+`prospects/` has the organisations that the coordinator hopes will apply.
+
 A written vote uses the same files, which ask `procedures.py` what differs. In `questions/`:
 
 - `workflow.py` opens, cancels, corrects and repeats it.

@@ -16,6 +16,7 @@ from applications.double_roles import describe_double_roles
 from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
 from applications.permissions import BEFORE_MEETING
+from applications.prospects.linking import propose_prospects
 from applications.shown_answers import Answer, present_answers
 from applications.terms import Progress, describe_stages
 from applications.workflow import balloting
@@ -40,6 +41,8 @@ STATUS_SHAPES: dict[str, str] = {
 
 def overview_context(request: HttpRequest, application: Application) -> dict[str, object]:
     """Return the template context of the overview. The caller should prefetch the ballot with `with_ballot`."""
+    prospects = list(application.prospects.all())
+    history = timeline_entries(log.history_entries(application))
     return {
         "application": application,
         "badge": status_badge(application),
@@ -54,7 +57,8 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "alike": applicant_checks.find_similar_records(application),
         **_answer_cards(application),
         "clarifications": answered_questions(application),
-        "timeline": Timeline(request, application, timeline_entries(log.history_entries(application))),
+        "prospects": [*prospects, *propose_prospects(application)],
+        "timeline": Timeline(request, application, history, also_about=prospects),
         **emails_card_context(application.topic),
     }
 

@@ -17,6 +17,7 @@ from applications.models.colleagues import ApplicationAccessRequest, Colleague, 
 from applications.models.meeting import Meeting, MeetingScan
 from applications.models.minutes import Minutes
 from applications.models.own_questions import FormQuestion
+from applications.models.prospect import Prospect
 from applications.models.question import Question, QuestionFile, RollEntry
 from applications.models.revision import Revision
 from applications.models.rule import DecisionRule
@@ -49,6 +50,7 @@ __all__ = [
     "Meeting",
     "MeetingScan",
     "Minutes",
+    "Prospect",
     "Question",
     "QuestionFile",
     "Recusal",

@@ -15,6 +15,7 @@ from applications import emails, submitted_copy
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Attachment, Ballot, DecisionRule, Revision, Status
 from applications.models.own_questions import OwnAnswer, own_answers_of
+from applications.prospects.linking import link_prospects_by_address
 from applications.terms import Progress
 from applications.workflow.admission import refuse_duplicate
 from applications.workflow.transitions import (
@@ -184,6 +185,7 @@ def _submit_and_send_receipt(application: Application, submitted_at: datetime, r
         raise Incomplete(missing)
     _freeze_own_answers(application, answers)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=submitted_at)
+    link_prospects_by_address(application)
     send_receipt(Revision.keep(application), receipt)
 
 

@@ -6,7 +6,6 @@ from datetime import datetime
 from typing import Self
 
 from django.conf import settings
-from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.fields import GenericForeignKey
 from django.contrib.contenttypes.models import ContentType
 from django.db import models
@@ -36,15 +35,20 @@ class NoteQuerySet(AboutQuerySet):
         return self.filter(text__iregex="|".join(map(email_mention_pattern, addresses)))
 
 
+def is_about_person(record: models.Model | None) -> bool:
+    """Return whether the notes and tasks about the record are in a person's download of their data."""
+    return record is not None and record._meta.model_name in ("user", "prospect")
+
+
 def describe_readers(record: models.Model | None) -> str:
     """Say who can read a note or a task about the record."""
-    if isinstance(record, get_user_model()):
+    if is_about_person(record):
         return gettext("The coordinator’s staff see this. The person can read it too, by downloading their data.")
     return gettext("Only the coordinator’s staff see this.")
 
 
 class Note(models.Model):
-    """The staff's note about a member, a person or an application."""
+    """The staff's note about a member, a person, a prospect or an application."""
 
     class Kind(models.TextChoices):
         CALL = "call", _("phone call")

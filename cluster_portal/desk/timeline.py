@@ -9,7 +9,6 @@ from datetime import datetime
 from operator import attrgetter
 from urllib.parse import urlencode
 
-from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Model
 from django.http import HttpRequest
@@ -23,7 +22,7 @@ from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.log.lines import LogLine
 from cluster_portal.desk.log.reading import lines_about
-from cluster_portal.desk.models import Note, Task, describe_readers
+from cluster_portal.desk.models import Note, Task, describe_readers, is_about_person
 from cluster_portal.desk.navigation import Subject
 
 SHOWN_AT_FIRST = 10
@@ -76,8 +75,12 @@ class Timeline:
         record: Model,
         entries: Iterable[Entry],
         topics: Mapping[str, str | Promise] | None = None,
+        also_about: Iterable[Model] = (),
     ) -> None:
-        """Merge the record's notes with `entries`. `topics` has the titles of the filters besides "All" and "Notes"."""
+        """Merge the record's notes with `entries`. `topics` has the titles of the filters besides "All" and "Notes".
+
+        The notes and open tasks of the records in `also_about` are shown too.
+        """
         self.topics: dict[str, str | Promise] = {"": _("All")}
         if desk_admin_for(type(record)).takes_notes:
             self.topics[NOTES] = _("Notes")
@@ -86,18 +89,21 @@ class Timeline:
         self.topic = request.GET.get("show", "")
         if self.topic not in self.topics:
             self.topic = ""
-        found = [*_note_entries(record), *entries]
+        found = list(entries)
+        self.tasks: list[Task] = []
+        for subject in (record, *also_about):
+            found = _note_entries(subject) + found
+            self.tasks += Task.objects.open().about(subject).select_related("assignee")
         if self.topic:
             found = [entry for entry in found if entry.topic == self.topic]
         self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: requested_entry_count(request)]
         self.has_earlier = len(found) > len(self.entries)
-        self.tasks = Task.objects.open().about(record).select_related("assignee")
         # The forms of notes and tasks name their record in this way.
         self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
         self.log_url = Subject(type(record), record.pk).log_url
         self.note_kinds = Note.Kind.choices
         self.note_readers = describe_readers(record)
-        self.is_about_person = isinstance(record, get_user_model())
+        self.is_about_person = is_about_person(record)
         self.today = timezone.localdate()
 
     @property

@@ -13,7 +13,7 @@ from django.db import transaction
 from django.urls import Resolver404, resolve, reverse
 from django.utils import translation
 
-from applications.models import Application, Colleague, Status
+from applications.models import Application, Colleague, Prospect, Status
 from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.desk.navigation import Subject
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
@@ -61,6 +61,7 @@ def create_records() -> None:
             application.attachments.create(name=f"{WORD * 3}.pdf", content_type="application/pdf", size=1, file="a.pdf")
     for number, member in enumerate(Member.objects.all()):
         Member.objects.filter(pk=member.pk).update(name=f"{WORD}{number}")
+    Prospect.objects.update(name=WORD * 2, met_at=WORD * 3, contact_name=WORD * 2)
     Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5, venue=WORD * 4)
     Registration.objects.update(name=WORD * 2, organisation=WORD * 3)
     at_training = Registration.objects.filter(post__slug="taupiosios-gamybos-mokymai")

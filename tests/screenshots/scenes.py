@@ -42,6 +42,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     coordinator.follow()
     yield "start", 780
 
+    coordinator.follow("Applications", "Prospects", "Šešupės staklės (pavyzdys)")
+    yield "prospects", 780
+
     coordinator.follow("Applications", "Tikslieji įrankiai (pavyzdys)")
     yield "application", 810
 

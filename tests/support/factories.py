@@ -12,7 +12,7 @@ from django.test import Client
 from django.utils import timezone
 from django.utils.text import slugify
 
-from applications.models import Application, Ballot, DecisionRule, Scan, Status
+from applications.models import Application, Ballot, DecisionRule, Prospect, Scan, Status
 from applications.workflow import admission, balloting, closing, joining
 from applications.workflow.transitions import allow_ballot_writes
 from applications.workflow.voting import cast_vote, record_votes
@@ -169,6 +169,10 @@ def application(applicant: User, **fields) -> Application:
     )
     draft.areas.set(Area.objects.all()[:2])
     return draft
+
+
+def prospect(name: str = "Šešupės staklės", **fields) -> Prospect:
+    return Prospect.objects.create(name=name, **{"met_at": "Paroda „Balttechnika“", **fields})
 
 
 def submitted(applicant: User, **fields) -> Application:

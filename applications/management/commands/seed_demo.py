@@ -20,7 +20,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django.utils import timezone
 
-from applications.models import Application, Ballot, DecisionRule
+from applications.models import Application, Ballot, DecisionRule, Prospect
 from applications.questions.demo import create_example_questions
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, closing, joining, voting
@@ -128,6 +128,9 @@ def _create_demo_data(file: File) -> None:
     _create_demo_members(examples, owner, coordinator)
     fill_demo_home_page(examples)
     create_example_questions(coordinator, still_to_vote=[owner, voters[0]])
+    for card in examples["prospects"]:
+        dealings = card.pop("dealings")
+        _create_demo_notes_and_task(dealings, Prospect.objects.create(**card), coordinator)
     _create_demo_applications(applicants, coordinator, voters)
 
 
@@ -212,7 +215,8 @@ def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: Use
     create_demo_news(examples, members, owner)
     send_demo_mailing(examples["letter"], coordinator)
     ReportIntroduction.objects.get_or_create(year=timezone.localdate().year, defaults=examples["introduction"])
-    _create_demo_notes_task_and_email(examples["dealings"], first, coordinator)
+    _create_demo_notes_and_task(examples["dealings"], first, coordinator)
+    _create_demo_email(examples["dealings"]["email"], first, coordinator)
     create_example_fees(members, coordinator)
     create_example_figures(list(members.values()))
 
@@ -261,16 +265,19 @@ def _create_demo_contacts(contacts: dict[str, dict[str, str]], members: dict[str
         Representative.objects.create(member=member, user=person, role=Representative.Role.OWNER)
 
 
-def _create_demo_notes_task_and_email(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
-    now = timezone.now()
+def _create_demo_notes_and_task(dealings: dict[str, Any], record: Member | Prospect, coordinator: User) -> None:
     for entry in dealings["notes"]:
-        moment = now - timedelta(days=entry.pop("days_ago"))
-        note = Note.objects.create(record=member, author=coordinator, day=timezone.localdate(moment), **entry)
+        moment = timezone.now() - timedelta(days=entry.pop("days_ago"))
+        note = Note.objects.create(record=record, author=coordinator, day=timezone.localdate(moment), **entry)
         Note.objects.filter(pk=note.pk).update(created_at=moment)
-    due_on = timezone.localdate() + timedelta(days=9)
-    Task.objects.create(record=member, assignee=coordinator, due_on=due_on, text=dealings["task"])
-    sent_at = now - timedelta(days=dealings["email"].pop("days_ago"))
-    mailing = Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=sent_at, **dealings["email"])
+    if "task" in dealings:
+        due_on = timezone.localdate() + timedelta(days=9)
+        Task.objects.create(record=record, assignee=coordinator, due_on=due_on, text=dealings["task"])
+
+
+def _create_demo_email(entry: dict[str, Any], member: Member, coordinator: User) -> None:
+    sent_at = timezone.now() - timedelta(days=entry.pop("days_ago"))
+    mailing = Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=sent_at, **entry)
     mailing.members.add(member)
 
 

@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, Ballot
+from applications.models import Application, Ballot, Prospect
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import submitted_data
 from cluster_portal.desk.models import Task
@@ -153,6 +153,7 @@ def _describe_move() -> dict[str, object]:
     records = select_records(Member.objects.none(), Post.objects.none())
     staying = {
         _("Applications"): Application.objects.count(),
+        _("Prospects"): Prospect.objects.count(),
         _("Ballots"): Ballot.objects.count(),
         _("Calculated fees"): Fee.objects.exclude(kind=Fee.Reason.DEBT).count(),
         _("Payments"): Payment.objects.count(),

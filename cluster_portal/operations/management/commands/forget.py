@@ -20,8 +20,8 @@ class Command(ServerCommand):
     help = (
         "Wipes the address of somebody without an account, such as a subscriber or a guest of an event, from emails,"
         " subscriptions, registrations, members' contact and billing details, applications, invitations and the"
-        " results of imports. It lists the notes that hold the address, but does not change them. People with an"
-        " account are erased at the desk."
+        " results of imports, and deletes the prospect that has it. It lists the other notes that hold the address,"
+        " but does not change them. People with an account are erased at the desk."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -32,6 +32,9 @@ class Command(ServerCommand):
 
         Raise CommandError if it belongs to an account, because such a person is erased in the admin.
         """
+        if not address:
+            # It would match every record that has no address.
+            raise CommandError("The address is empty.")
         users = get_user_model().objects.filter(email__iexact=address)
         if users.exists() or EmailAddress.objects.filter(email__iexact=address).exists():
             raise CommandError(

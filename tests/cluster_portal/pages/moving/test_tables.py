@@ -8,7 +8,8 @@ STAYING = {
     "account": "EmailAddress EmailConfirmation",
     "admin": "LogEntry",
     "applications": """Application Application_areas ApplicationAccessRequest Attachment Ballot Ballot_entitled
-        Colleague DraftEdit Meeting MeetingScan Minutes Question QuestionFile Recusal Revision RollEntry Scan Vote""",
+        Colleague DraftEdit Meeting MeetingScan Minutes Prospect Question QuestionFile Recusal Revision RollEntry Scan
+        Vote""",
     "auth": "Group Group_permissions Permission",
     "base": "CacheEntry ChosenFile Limit NumberFloor RestoredCopy UnsentForm",
     "contenttypes": "ContentType",

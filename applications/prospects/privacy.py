@@ -1,0 +1,83 @@
+"""The download, erasure and retention of prospects. Deleting a prospect deletes its notes and tasks."""
+
+from datetime import timedelta
+
+from django.contrib.contenttypes.models import ContentType
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.models import Prospect
+from cluster_portal.desk.models import Task
+from cluster_portal.operations.retention import Rule
+from members.models import User
+from members.privacy.table_types import PersonalDataTable, make_user_email_filter
+
+IS_CONTACT = make_user_email_filter("email")
+
+
+def _about_prospects_of(user: User) -> Q:
+    prospects = Prospect.objects.filter(IS_CONTACT(user))
+    return Q(content_type=ContentType.objects.get_for_model(Prospect), object_id__in=prospects.values("pk"))
+
+
+def _describe_erasure(user: User) -> list[str]:
+    if not Prospect.objects.filter(IS_CONTACT(user)).exists():
+        return []
+    return [gettext("The prospect with this person’s email address is deleted, with its notes and tasks.")]
+
+
+def erase_address(address: str) -> None:
+    Prospect.objects.filter(email__iexact=address).delete()
+
+
+def _old_prospects(kept: timedelta) -> QuerySet[Prospect]:
+    cutoff = timezone.now() - kept
+    # Finishing a task counts as a change. Otherwise an old prospect would vanish in the night after her call.
+    tasks = Task.objects.filter(Q(done_at=None) | Q(done_at__gte=cutoff))
+    unchanged = Prospect.objects.without_open_application().filter(updated_at__lt=cutoff)
+    return unchanged.exclude(notes__created_at__gte=cutoff).exclude(tasks__in=tasks)
+
+
+def _erase_old_prospects(kept: timedelta) -> int:
+    """Lock the rows first, so that a prospect that is saved at the same moment is not deleted."""
+    old = list(_old_prospects(kept).select_for_update().values_list("pk", flat=True))
+    Prospect.objects.filter(pk__in=old).delete()
+    return len(old)
+
+
+TABLES = [
+    PersonalDataTable(
+        key="prospects",
+        model="applications.Prospect",
+        title=_("You as the contact person of a prospect"),
+        fields="created_at name met_at contact_name email phone language has_declined",
+        of=IS_CONTACT,
+        effects=_describe_erasure,
+    ),
+    PersonalDataTable(
+        key="prospect_notes",
+        model="desk.Note",
+        title=_("The coordinator’s notes about the prospect"),
+        fields="created_at day kind text",
+        of=_about_prospects_of,
+    ),
+    PersonalDataTable(
+        key="prospect_tasks",
+        model="desk.Task",
+        title=_("The coordinator’s tasks about the prospect"),
+        fields="created_at due_on text done_at",
+        of=_about_prospects_of,
+    ),
+]
+RULE = Rule(
+    name="prospects",
+    title=_("Prospects, from their last change or note"),
+    effect=_("Their notes and tasks go too. A prospect with an open task or application stays."),
+    days=365,
+    least=90,
+    most=1095,
+    count=lambda kept: _old_prospects(kept).count(),
+    erase=_erase_old_prospects,
+)
