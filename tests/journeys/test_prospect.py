@@ -26,12 +26,11 @@ def test_a_card_goes_through_a_note_a_task_and_an_application_to_the_member(pers
 
     phone.get_by_label("Įrašykite pastabą").fill("Domisi bendru stendu.")
     hand.press("button", "Pridėti")
-    phone.get_by_text("Pateikti prašymą", exact=True).click()
+    phone.locator("#invitations summary").press("Enter")
+    assert faults(phone, "prospect") == []
     hand.press("button", "Kopijuoti tekstą")
     expect(phone.get_by_role("button", name="Nukopijuota")).to_be_visible()
     assert "Paroda „Balttechnika“" in phone.evaluate("navigator.clipboard.readText()")
-    phone.evaluate("scrollTo(0, 0)")
-    assert faults(phone, "prospect") == []
     phone.get_by_text("Daugiau", exact=True).click()
     hand.press("link", "Pridėti užduotį")
     phone.fill("[name=text]", "Paskambinti Mantui")
