@@ -54,3 +54,7 @@ class Prospect(models.Model):
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def has_joined(self) -> bool:
+        return self.application is not None and self.application.status == Status.ADMITTED

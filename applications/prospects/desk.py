@@ -16,15 +16,16 @@ from django.utils.translation import gettext, gettext_noop, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Prospect, Status
-from applications.prospects.forms import LinkToApplication, ProspectForm
+from applications.prospects.forms import HAS_JOINED, LinkToApplication, ProspectForm
 from applications.prospects.invitations import prepare_invitations
+from applications.prospects.linking import link_new_prospect
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.filters import OpenByDefaultFilter
-from cluster_portal.desk.models import Note, Task
+from cluster_portal.desk.models import Task
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.overviews import AdminWithOverview
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -45,7 +46,7 @@ CARD_FIELDS = ("name", "met_at", "contact_name", "email", "phone", "language")
 
 class StateFilter(OpenByDefaultFilter):
     parameter_name = "state"
-    open_label = pgettext_lazy("prospects", "open")
+    open_label = pgettext_lazy("prospects", "undecided")
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
         return [(state, str(label)) for state, (label, _condition) in OTHER_STATES.items()]
@@ -77,8 +78,8 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
 
     @admin.display(description=_("last contact"))
     def last_contact(self, prospect: Prospect) -> str | None:
-        """Name the last call, meeting or email. Without one, a plain note is the best sign of a contact."""
-        note = max(prospect.notes.all(), key=lambda note: (note.kind != Note.Kind.OTHER, note.day), default=None)
+        """Count a plain note too, because a call or an invitation is often noted without choosing the kind."""
+        note = max(prospect.notes.all(), key=lambda note: note.day, default=None)
         if note is None:
             return None
         return join_with_dots(capfirst(note.get_kind_display()), day_in_words(note.day))
@@ -95,7 +96,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
         return [link, *super().get_urls()]
 
     def overview(self, request: HttpRequest, record: Prospect) -> HttpResponse:
-        contact = Contact(name=record.contact_name, roles=[gettext("contact person")])
+        contact = Contact(name=record.contact_name or record.name)
         contact.add_phone_and_email(record.phone, record.email)
         entered = Entry(at=record.created_at, icon="user-plus", what=gettext("Created"))
         return self.show(
@@ -103,7 +104,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
             "admin/applications/prospect/overview.html",
             record.name,
             prospect=record,
-            contacts=[contact] if str(contact) or contact.phones else [],
+            contacts=[contact] if record.contact_name or record.email or record.phone else [],
             invitations=prepare_invitations(record),
             timeline=Timeline(request, record, [entered]),
         )
@@ -119,10 +120,10 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
         if guest is None or not works_on(request.user, DeskArea.NEWS):
             return super().get_changeform_initial_data(request)
         with translation.override(guest.language):
-            event = guest.post.title
+            source = gettext("Registration for the event “%(title)s”") % {"title": guest.post.title}
         return {
             "name": guest.organisation,
-            "met_at": event,
+            "met_at": source,
             "contact_name": guest.name,
             "email": guest.email,
             "language": guest.language,
@@ -139,6 +140,14 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
             # After a double click, the second request waits here and then finds the address taken.
             lock_table(Prospect)
         super().lock(object_id)
+
+    def save_model(self, request: HttpRequest, obj: Prospect, form: ProspectForm, change: bool) -> None:
+        if not change:
+            link_new_prospect(obj)
+        obj.save()
+
+    def why_takes_no_notes(self, record: Prospect) -> str:
+        return str(HAS_JOINED) if record.has_joined else ""
 
     def response_add(self, request: HttpRequest, obj: Prospect, post_url_continue: str | None = None) -> HttpResponse:
         messages.success(request, gettext("Saved: %(name)s") % {"name": obj})

@@ -1,19 +1,21 @@
 """The form of a prospect's card, and the step that links it to an application."""
 
-from typing import ClassVar
+from typing import ClassVar, cast
 
 from django import forms
 from django.db.models import Q
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, Prospect, Status
-from applications.prospects.linking import move_notes_and_tasks
+from applications.models import Application, Prospect
 from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.prompts import WRITE_THE_NUMBER
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import User
+
+HAS_JOINED = _("The organisation has joined. Its notes and tasks are on the member’s page.")
 
 
 class ProspectForm(EditForm):
@@ -30,13 +32,24 @@ class ProspectForm(EditForm):
             for name, input_type in {"name": "text", "contact_name": "text", "email": "email", "phone": "tel"}.items()
         }
 
-    def clean_email(self) -> str:
-        """Refuse a second card with one address, which would hide that the person has said no."""
-        email: str = self.cleaned_data["email"]
-        others = Prospect.objects.exclude(pk=self.instance.pk).exclude(email="")
-        if other := others.filter(email__iexact=email).first():
-            raise forms.ValidationError(gettext("The prospect “%(name)s” has this address already.") % {"name": other})
-        return email
+    def clean(self) -> dict[str, object]:
+        cleaned = super().clean()
+        if not self.errors and (other := self.other_card_of_same_person()):
+            self.add_error(None, gettext("Already among the prospects: %(name)s") % {"name": other})
+        # A foreign number without its code can pass for a Lithuanian one.
+        has_code = self.data.get("phone", "").lstrip(" (").startswith(("+", "00"))
+        if cleaned.get("phone") and cleaned.get("language") == "en" and not has_code:
+            self.add_error("phone", WRITE_THE_NUMBER)
+        return cleaned
+
+    def other_card_of_same_person(self) -> Prospect | None:
+        """Look for a duplicate, which would hide that the person has said no."""
+        card = self.cleaned_data
+        if card["email"]:
+            return Prospect.objects.exclude(pk=self.instance.pk).filter(email__iexact=card["email"]).first()
+        if self.instance.pk:
+            return None
+        return Prospect.objects.filter(name__iexact=card["name"], contact_name__iexact=card["contact_name"]).first()
 
 
 class ApplicationChoiceField(forms.ModelChoiceField):
@@ -56,11 +69,14 @@ class LinkToApplication(Step[Prospect]):
         Application.objects.none(), label=_("Application"), required=False, empty_label=_("No application")
     )
 
+    @classmethod
+    def obstacle(cls, record: Prospect) -> str:
+        return str(HAS_JOINED) if record.has_joined else ""
+
     def adapt_to(self, user: Account) -> None:
-        offered = Q(pk__in=Application.objects.open()) | Q(status=Status.ADMITTED) | Q(pk=self.record.application_id)
-        field = self.fields["application"]
-        if isinstance(field, forms.ModelChoiceField):
-            field.queryset = Application.objects.filter(offered).order_by("-submitted_at")
+        offered = Q(pk__in=Application.objects.open()) | Q(pk=self.record.application_id)
+        field = cast(ApplicationChoiceField, self.fields["application"])
+        field.queryset = Application.objects.filter(offered).order_by("-submitted_at")
         self.initial.setdefault("application", self.record.application_id)
 
     def state(self) -> str:
@@ -70,18 +86,17 @@ class LinkToApplication(Step[Prospect]):
         return Preview(
             [
                 _("The application’s page at the desk shows the prospect’s notes and open tasks."),
-                _("Once it is admitted, they move to the member, where staff with the area “Members” read them."),
+                _("On admission they move to the member’s page, where staff with the area “Members” read them."),
             ]
         )
 
     def take(self, by: User) -> str:
-        self.record.application = None
-        if chosen := self.cleaned_data["application"]:
-            # An admission that is under way ends first, because it would not see this link.
-            self.record.application = Application.objects.select_for_update().get(pk=chosen.pk)
+        chosen = self.cleaned_data["application"]
+        # An admission that is under way would not see this link, so it must end first.
+        if chosen and Application.objects.select_for_update().get(pk=chosen.pk).member_id:
+            raise StepRefused(self.stale)
+        self.record.application = chosen
         self.record.save()
-        if self.record.application and self.record.application.member:
-            move_notes_and_tasks(self.record.application, self.record.application.member)
         return gettext("Saved.")
 
     def success_url(self) -> str:

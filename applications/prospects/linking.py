@@ -23,6 +23,13 @@ def link_prospects_by_address(application: Application) -> None:
     prospects.update(application=application, updated_at=timezone.now())
 
 
+def link_new_prospect(prospect: Prospect) -> None:
+    """Give an unsaved prospect the open application with its address. A firm may apply before its card is entered."""
+    if prospect.email:
+        has_address = Q(applicant__email__iexact=prospect.email) | Q(contact_email__iexact=prospect.email)
+        prospect.application = Application.objects.open().filter(has_address).order_by("submitted_at").first()
+
+
 def propose_prospects(application: Application) -> QuerySet[Prospect]:
     """Return the prospects that may be the organisation of an open application. Only the coordinator can tell."""
     if not application.is_open:
@@ -41,7 +48,9 @@ def describe_move_to_member(application: Application) -> list[str]:
         " them."
     )
     noted = application.prospects.filter(Q(notes__isnull=False) | Q(tasks__isnull=False)).distinct()
-    return [message % {"name": prospect} for prospect in noted]
+    sentences = [message % {"name": prospect} for prospect in noted]
+    message = _("The prospect “%(name)s” is not linked. If it is this organisation, go back and link it first.")
+    return sentences + [message % {"name": prospect} for prospect in propose_prospects(application)]
 
 
 def move_notes_and_tasks(application: Application, member: Member) -> None:

@@ -25,7 +25,9 @@ def _about_prospects_of(user: User) -> Q:
 def _describe_erasure(user: User) -> list[str]:
     if not Prospect.objects.filter(IS_CONTACT(user)).exists():
         return []
-    return [gettext("The prospect with this person’s email address is deleted, with its notes and tasks.")]
+    return [
+        gettext("The prospect with this address is deleted, with the notes and tasks that have not moved to a member.")
+    ]
 
 
 def erase_address(address: str) -> None:

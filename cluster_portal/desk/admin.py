@@ -236,6 +236,10 @@ class DeskAdmin(admin.ModelAdmin):
         """Return the text that identifies the record in the log."""
         return str(record)
 
+    def why_takes_no_notes(self, record: Any) -> str:
+        """Return why this record takes no new notes or tasks, although others of its kind do, or an empty string."""
+        return ""
+
     def action_checkbox(self, obj: models.Model) -> SafeString:
         """Render the checkbox that selects a row. Django's widget renders three templates for each row."""
         label = gettext("Select this object for an action - {}").format(obj)

@@ -80,6 +80,8 @@ class AboutForm(EditForm):
         record = _record_from_reference(self.request, about)
         if record is None:
             raise ValidationError(_("The related record has been removed."))
+        if reason := desk_admin_for(type(record)).why_takes_no_notes(record):
+            raise ValidationError(reason)
         self.instance.record = record
         return about
 

@@ -43,7 +43,7 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     yield "start", 780
 
     coordinator.follow("Applications", "Prospects", "Šešupės staklės (pavyzdys)")
-    yield "prospects", 780
+    yield "prospects", 750
 
     coordinator.follow("Applications", "Tikslieji įrankiai (pavyzdys)")
     yield "application", 810

@@ -94,7 +94,7 @@ def test_the_overview_stays_within_its_queries_with_similar_records(
     client.force_login(cast.coordinator)
     url = reverse("admin:applications_application_overview", args=[application.pk])
     client.get(url)  # The first request of a process also fills Django's cache of content types.
-    with django_assert_max_num_queries(32):
+    with django_assert_max_num_queries(34):
         assert len(client.get(url).context["alike"]) == 2
 
 

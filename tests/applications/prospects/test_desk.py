@@ -35,13 +35,24 @@ def test_the_next_card_keeps_only_the_place_and_the_language(desk):
     assert filled_in(desk.get(ADD))["met_at"] == ""
 
 
-def test_a_second_card_with_one_address_is_refused_and_keeps_what_was_typed(desk):
+def test_a_second_card_of_one_person_is_refused_and_keeps_what_was_typed(desk):
     factories.prospect("Beta", email="ona@beta.lt", has_declined=True)
     factories.prospect("Be adreso")
     refused = desk.post(ADD, {**CARD, "email": "Ona@Beta.lt"})
-    assert "jau įrašytas prie galimo nario „Beta“" in refused.text
+    assert "Jau yra tarp galimų narių: Beta" in refused.text
     assert filled_in(refused)["name"] == "Alfa"
     assert desk.post(ADD, CARD).status_code == 302
+    assert "Jau yra tarp galimų narių: Alfa" in desk.post(ADD, {**CARD, "name": "ALFA"}).text
+    assert desk.post(ADD, {**CARD, "contact_name": "Kolega"}).status_code == 302
+
+
+@pytest.mark.parametrize(
+    ("language", "typed", "stored"),
+    [("lt", "8 612 34567", ["+37061234567"]), ("en", "(+371) 67 123 456", ["+37167123456"]), ("en", "67 123 456", [])],
+)
+def test_a_foreign_number_does_not_pass_for_a_lithuanian_one(desk, language, typed, stored):
+    desk.post(ADD, {**CARD, "language": language, "phone": typed})
+    assert [prospect.phone.as_e164 for prospect in Prospect.objects.all()] == stored
 
 
 def test_a_guest_fills_the_card_only_for_those_who_may_read_the_participants(desk, alfa):
@@ -53,7 +64,7 @@ def test_a_guest_fills_the_card_only_for_those_who_may_read_the_participants(des
     [link] = participants.xpath(f"//a[starts-with(@href, '{ADD}')]/@href")
     desk.post(link, filled_in(desk.get(link)))
     card = Prospect.objects.values_list("name", "met_at", "contact_name", "email", "language").get()
-    assert card == ("Lāzeri", "Training", "Ilze", "ilze@example.org", "en")
+    assert card == ("Lāzeri", "Registration for the event “Training”", "Ilze", "ilze@example.org", "en")
     without_news = browser_of(factories.person(is_staff=True, desk_areas=["applications"]))
     assert guest.email not in without_news.get(link).text
 
@@ -73,14 +84,15 @@ def test_each_prospect_is_listed_under_its_status(desk, applicant, coordinator, 
 
 def test_the_list_has_the_last_contact_and_the_next_task_in_a_fixed_number_of_queries(in_may, desk, coordinator):
     prospect = factories.prospect()
-    prospect.notes.create(text="Įdomi svetainė.", author=coordinator)
-    assert rows(desk)[0][3:] == ["Pastaba · gegužės 4 d.", ""]
+    assert rows(desk)[0][3:] == ["", ""]
     for kind, days in (("call", -2), ("meeting", -3)):
         prospect.notes.create(text="Kalbėta.", kind=kind, day=in_days(days), author=coordinator)
     for text, days in (("Vėliau", 9), ("Paskambinti", 2), ("Atlikta", 1)):
         task = prospect.tasks.create(text=text, due_on=in_days(days), assignee=coordinator)
     desk.post(f"/admin/desk/task/{task.pk}/done/")
     assert rows(desk)[0][3:] == ["Skambutis · gegužės 2 d.", "Paskambinti · gegužės 6 d."]
+    prospect.notes.create(text="Išsiunčiau kvietimą.", author=coordinator)
+    assert rows(desk)[0][3] == "Pastaba · gegužės 4 d."
     queries = len(statements(desk, LIST))
     factories.prospect("Kitas")
     assert len(statements(desk, LIST)) == queries

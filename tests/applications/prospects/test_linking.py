@@ -5,6 +5,7 @@ from decimal import Decimal
 import pytest
 
 from applications.exceptions import Refused
+from applications.models import Prospect
 from applications.prospects.linking import propose_prospects
 from applications.workflow import admission, joining
 from cluster_portal.desk.models import Note, Task
@@ -115,9 +116,35 @@ def test_the_admission_announces_the_move_and_makes_it_or_nothing(desk, applican
     assert (Note.objects.get().record, Task.objects.get().record) == (member, member)
 
 
-def test_a_link_that_was_forgotten_until_after_the_admission_moves_the_notes(
+def test_a_card_that_is_entered_late_is_linked_to_an_open_application_but_to_no_draft(desk, applicant):
+    application = factories.submitted(applicant)
+    draft = factories.application(factories.person())
+    for email in (applicant.email.upper(), draft.contact_email, ""):
+        desk.post(
+            "/admin/applications/prospect/add/",
+            {"name": email or "-", "met_at": "Mugė", "email": email, "language": "lt"},
+        )
+    assert [prospect.application for prospect in Prospect.objects.order_by("pk")] == [application, None, None]
+
+
+def test_the_admission_names_an_unconfirmed_proposal_and_cannot_be_linked_later(
     desk, applicant, coordinator, founders, noted
 ):
-    application = admission.admit(factories.approved(applicant, coordinator, founders), coordinator)
+    application = factories.approved(applicant, coordinator, founders, name=noted.name)
+    assert "„Šešupės staklės“ nesusietas" in desk.get(url(application, "admit")).text
+    admission.admit(application, coordinator)
     desk.post(link_url(noted), {"application": application.pk})
-    assert Note.objects.get().record == application.member
+    assert (linked(noted), Note.objects.get().record) == (None, noted)
+
+
+def test_a_prospect_that_has_joined_takes_no_note_from_an_old_page_and_keeps_its_link(
+    desk, applicant, coordinator, founders
+):
+    prospect = factories.prospect(email=applicant.email)
+    typed = {**filled_in(desk.get(link_url(prospect).removesuffix("link/")), "about"), "text": "Vėlyva pastaba"}
+    application = admission.admit(factories.approved(applicant, coordinator, founders), coordinator)
+    refused = desk.post("/admin/desk/note/add/", typed).text
+    assert "Organizacija tapo nare" in refused
+    assert "Vėlyva pastaba" in refused
+    desk.post(link_url(prospect), {"application": ""})
+    assert (linked(prospect), Note.objects.count()) == (application, 0)

@@ -78,7 +78,9 @@ def test_no_other_role_finds_a_note_in_a_page_a_pdf_an_email_or_a_download(desk,
         return texts
 
     while_voting = read_as_others()
-    while_voting |= read_pages(browser_of(colleague), "/admin/", "/admin/desk/note/", "/admin/desk/task/", overview)
+    while_voting |= read_pages(
+        browser_of(colleague), "/admin/", "/admin/desk/note/", "/admin/desk/task/", "/admin/search/?q=mantas", overview
+    )
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
     admission.admit(application, coordinator)

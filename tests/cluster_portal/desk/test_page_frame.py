@@ -45,6 +45,7 @@ def test_the_pages_of_a_section_are_tabs_of_its_lists_only(desk):
     assert tabs(desk.get(reverse("admin:questions"))) == [
         "/admin/applications/application/open/",
         "/admin/applications/application/",
+        "/admin/applications/prospect/",
         "/admin/questions/",
     ]
 

@@ -13,7 +13,7 @@ from django.utils import timezone
 from lxml import html
 
 from applications.management.commands import seed_demo
-from applications.models import Application, Question, Status
+from applications.models import Application, Prospect, Question, Status
 from applications.workflow import voting
 from cluster_portal.base.uploads.photos import SMALL_BYTES, dimensions_from_name, small_copy_name
 from cluster_portal.identity.models import Identity
@@ -280,3 +280,8 @@ def test_the_published_password_opens_nothing_without_the_demo_setting(settings,
     assert client.get("/admin/").status_code == 302
     settings.DEMO = True
     assert client.post("/paskyra/login/", data).url == "/admin/"
+
+
+def test_two_prospects_are_open_and_one_has_applied():
+    statuses = Prospect.objects.order_by("pk").values_list("application__status", flat=True)
+    assert list(statuses) == [Status.SUBMITTED, None, None]
