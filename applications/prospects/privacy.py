@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 from django.contrib.contenttypes.models import ContentType
+from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -42,6 +43,7 @@ def _old_prospects(kept: timedelta) -> QuerySet[Prospect]:
     return unchanged.exclude(notes__created_at__gte=cutoff).exclude(tasks__in=tasks)
 
 
+@transaction.atomic
 def _erase_old_prospects(kept: timedelta) -> int:
     """Lock the rows first, so that a prospect that is saved at the same moment is not deleted."""
     old = list(_old_prospects(kept).select_for_update().values_list("pk", flat=True))
