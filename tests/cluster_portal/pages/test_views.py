@@ -265,6 +265,18 @@ def test_an_ordinary_page_is_never_served_without_its_menu_links(client, menu_qu
     assert client.get("/apie/").status_code == 503
 
 
+@pytest.mark.django_db
+def test_a_hidden_post_looks_missing_and_every_way_to_log_in_returns_to_it(client):
+    factories.event("slaptas", members_only=True)
+    hidden, missing = (client.get(f"/naujienos/{slug}/?a=1&b=2").text for slug in ("slaptas", "nesamas"))
+    assert hidden.replace("slaptas", "nesamas") == missing
+    log_in = 'href="/paskyra/login/?next=/naujienos/slaptas/%3Fa%3D1%26b%3D2"'
+    assert hidden.count(log_in) == hidden.count('href="/paskyra/login/') == 3
+    assert re.findall(r'btn-primary" (href="[^"]*")', hidden) == [log_in]
+    client.force_login(factories.person())
+    assert re.findall(r'btn-primary" href="([^"]*)"', client.get("/nera/").text) == ["/"]
+
+
 def test_an_unknown_address_is_answered_without_the_database(client, menu_query_fails, monkeypatch):
     monkeypatch.setattr("cluster_portal.pages.errors.find_public_post", Mock(side_effect=OperationalError))
     response = client.get("/nera-tokio/")
