@@ -191,6 +191,16 @@ def test_only_a_member_that_takes_messages_can_be_written_to(client, owner):
     assert "/en/members/gama/write/" not in page
 
 
+def test_partners_follow_what_waits_and_the_question_about_contacts_comes_last(client, member, owner):
+    give_everything_to_do(member, owner)
+    factories.member("Beta", seeks=["pjovimas"])
+    factories.event()
+    factories.call()
+    page = page_of(client, owner)
+    titles = ["Waiting for you", "Partner searches", "Members who need", "Upcoming events", "May we show you"]
+    assert sorted(titles, key=lambda title: page.index(f">{title}")) == titles
+
+
 # The page for each kind of person
 
 
