@@ -45,13 +45,18 @@ class RemoveArea(Step[Area]):
         """
         uses = []
         for relation in Area._meta.related_objects:
-            if not isinstance(relation, models.ManyToManyRel):
+            # The area's history outlives it.
+            if relation.on_delete is models.DO_NOTHING:
                 continue
-            if self.is_bound:
+            records = relation.related_model._meta.verbose_name_plural
+            if not isinstance(relation, models.ManyToManyRel):
+                # These posts are a working group's meetings, which the list of news does not show.
+                records = _("events")
+            elif self.is_bound:
                 lock_table(require_not_none(relation.through))
             count = getattr(self.record, require_not_none(relation.get_accessor_name())).count()
             if count:
-                uses.append(f"{relation.related_model._meta.verbose_name_plural}: {count}")
+                uses.append(f"{records}: {count}")
         if not uses:
             return []
         message = _(

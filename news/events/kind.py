@@ -12,18 +12,19 @@ from django.utils.translation import gettext, ngettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import require_not_none
-from members.models import User
+from members.models import Area, User
 from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
 from news.events.desk.after_edit import clear_arrivals_if_postponed, notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
-from news.events.desk.publishing_notes import describe_event_for_publishing
+from news.events.desk.publishing_notes import describe_event_for_publishing, describe_working_group
 from news.events.desk.steps import STEPS
 from news.events.organisations import render_attending_members
 from news.events.outsiders import addresses_of_outsiders
 from news.kinds import PostKind
 from news.mail import audiences
+from news.mail.emails import cancel_unsent_outside_group
 from news.models import Post
 from news.respondents import Respondent
 
@@ -44,12 +45,25 @@ class EventKind(PostKind):
     add_title = _("New event")
     change_title = _("Edit the event")
     saved_message = _("The event was saved.")
-    form_fields = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
+    form_fields = (
+        "is_event",
+        "starts_at",
+        "ends_at",
+        "venue",
+        "online_url",
+        "places",
+        "last_day",
+        "admits_guests",
+        "invited_area",
+    )
 
     @classmethod
     def form_rows(cls) -> list[str | tuple[str, str]]:
         """Give one row each to when, where and how many, so that the text is near the top of the form."""
-        return ["is_event", ("starts_at", "ends_at"), ("venue", "online_url"), ("places", "last_day"), "admits_guests"]
+        pairs = [("starts_at", "ends_at"), ("venue", "online_url"), ("places", "last_day")]
+        if Area.objects.exists():
+            return ["is_event", *pairs, "invited_area", "admits_guests"]
+        return ["is_event", *pairs, "admits_guests"]
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
@@ -62,6 +76,9 @@ class EventKind(PostKind):
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
         """Ask for a confirmation if the event is postponed but its registration would stay closed."""
+        if form.cleaned_data.get("invited_area"):
+            # An earlier event's waiting list may have people from outside the group.
+            form.instance.waiting_list_of = None
         if not form.errors and validation.is_postponed_with_expired_deadline(form.cleaned_data, form.instance):
             message = gettext(
                 "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
@@ -78,6 +95,8 @@ class EventKind(PostKind):
         """
         if post.members_only and not before.members_only and not post.is_hidden:
             warn_of_remaining_guests(request, post)
+        if post.invited_area_id and post.invited_area_id != before.invited_area_id:
+            cancel_unsent_outside_group(post)
         if has_changed:
             clear_arrivals_if_postponed(request, post)
             notify_of_change(request, post, before)
@@ -121,7 +140,7 @@ class EventKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
-        notes = [describe_event_for_publishing(self.post)]
+        notes = [describe_event_for_publishing(self.post), *describe_working_group(self.post)]
         count = sum(len(audience.people) for audience in audiences.invitees_from_waiting_list(self.post))
         if count:
             message = ngettext(

@@ -19,11 +19,12 @@ from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from cluster_portal.mail.words import Words, fill_placeholders, valid_wording_by_language
 from members.mail.mailings import apply_language_fallback, create_draft_mailing, send_mailing_unchecked
-from members.models import Member, User
+from members.models import User
 from members.people.mail_kinds import TO_MEMBERS
 from members.people.represented import addresses_with_member_access
 from news.mail.audiences import (
     Audience,
+    addresses_of_members,
     mails_with_key,
     not_yet_emailed,
     reader_roles,
@@ -58,7 +59,7 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
     if audience.ordered_by:
         # The desk lists and counts this among the coordinator's emails to members, so it is sent as a `Mailing`.
         # It is no letter of hers, and she may have left by the time of publishing, so replies go to the cluster.
-        mailing = create_draft_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
+        mailing = create_draft_mailing(post.invited_members(), audience.ordered_by, **_mailing_fields(post))
         people = apply_language_fallback(mailing, others)
         send_mailing_unchecked(
             mailing, audience.ordered_by, people, key=post.topic, roles=reader_roles(post), reply_to=""
@@ -214,6 +215,12 @@ def cancel_unsent_to_non_members(post: Post) -> int:
             OutgoingMail.objects.filter(pk=mail.pk).update(roles=of_members)
     mails = emails_announcing_post(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
     return _cancel_unsent_and_free_keys(mails.exclude(address__in=addresses_with_member_access()))
+
+
+def cancel_unsent_outside_group(post: Post) -> None:
+    """Cancel the event's unsent announcements to people who are not in its working group."""
+    mails = emails_announcing_post(post).alias(address=Lower("to"))
+    _cancel_unsent_and_free_keys(mails.exclude(address__in=addresses_of_members(post.invited_members())))
 
 
 def _cancel_unsent_and_free_keys(mails: OutgoingMailQuerySet) -> int:

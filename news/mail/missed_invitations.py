@@ -3,7 +3,6 @@
 from django.utils.translation import gettext as _
 
 from cluster_portal.mail.models import Announcement
-from members.models import Member
 from members.people.corrected_addresses import AddressCorrection
 from news.mail.audiences import Audience, recipients_and_skipped_members
 from news.mail.emails import emails_announcing_post, send_post
@@ -15,11 +14,11 @@ def resend_missed_invitations(correction: AddressCorrection) -> list[str]:
 
     As with any invitation, a person who has it already, has responded or has opted out gets none.
     """
-    members = Member.objects.public().filter(pk=correction.member.pk)
     sentences = []
     for post in [*Post.objects.live().upcoming(), *Post.objects.live().open_calls()]:
         if not emails_announcing_post(post).filter(to__iexact=correction.old).exists():
             continue
+        members = post.invited_members().filter(pk=correction.member.pk)
         for person in recipients_and_skipped_members(post, members).recipients:
             if person.email.lower() == correction.new:
                 send_post(post, Audience([person], Announcement.MAILINGS))

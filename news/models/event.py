@@ -47,6 +47,10 @@ class EventDetails(models.Model):
     )
     last_day = models.DateField(_("last day to register"), null=True, blank=True)
     admits_guests = models.BooleanField(_("guests may come"), default=False, db_default=False)
+    # The working group that meets. It decides who is invited and expected, not who may read or register.
+    invited_area = models.ForeignKey(
+        "members.Area", models.PROTECT, null=True, blank=True, related_name="meetings", verbose_name=_("working group")
+    )
     cancelled_at = models.DateTimeField(_("event cancelled"), null=True, blank=True)
     # How many people came in all, including those marked as present. See `ATTENDANCE`.
     head_count = models.PositiveIntegerField(_("head count"), null=True, blank=True)

@@ -273,6 +273,12 @@ class Post(EventDetails, CallDetails, PageDetails):
             return None
         return self.member
 
+    def invited_members(self) -> models.QuerySet[Member]:
+        """Return the members to which the post may be announced: the active ones, or those of its working group."""
+        if self.invited_area_id:
+            return Member.objects.public().filter(areas=self.invited_area_id)
+        return Member.objects.public()
+
     def matching_members(self) -> models.QuerySet[Member]:
         """Return the active members that offer something that the call seeks, except the one that proposed it."""
         members = super().matching_members()

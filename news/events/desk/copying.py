@@ -25,7 +25,7 @@ from news.mail import audiences
 from news.models import TEXTS, Document, Post
 
 # The link to join online is not among these, because the earlier participants have it and it may have expired.
-COPIED_FIELDS = [*TEXTS, "venue", "places", "admits_guests", "members_only", "member_id"]
+COPIED_FIELDS = [*TEXTS, "venue", "places", "admits_guests", "members_only", "member_id", "invited_area_id"]
 EDIT_BUTTON = "_edit"
 WEEK = timedelta(days=7)
 
@@ -125,9 +125,9 @@ class CopyEvent(Step[Post]):
         field.initial = [document.pk for document in documents if document.uploaded_at < start]
 
     def set_up_waiting_field(self) -> None:
-        """Name the people on the waiting list below the checkbox, or remove it if nobody there can be emailed."""
+        """Name the people on the waiting list below the checkbox, or remove it if nobody there can be invited."""
         names = [person.name for person in audiences.recipients_left_on_waiting_list(self.record)]
-        if names:
+        if names and not self.record.invited_area_id:
             self.fields["invites_waiting"].help_text = ", ".join(names)
         else:
             del self.fields["invites_waiting"]

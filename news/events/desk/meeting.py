@@ -7,7 +7,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 from django.utils.translation import gettext, ngettext
 
@@ -59,13 +59,22 @@ def describe_undated(post: Post, counted_pks: set[int]) -> str:
     """Say how many members were entered after the event without a joining date, or return "" if none was."""
     if not post.is_over:
         return ""
-    entered_later = Member.objects.public().filter(created_at__gt=post.ends_at).exclude(pk__in=counted_pks)
+    entered_later = post.invited_members().filter(created_at__gt=post.ends_at).exclude(pk__in=counted_pks)
     if undated := entered_later.filter(joined_on=None).count():
         return gettext("Members left out because their joining date is unknown: %(undated)d.") % {"undated": undated}
     return ""
 
 
 def counted_member_pks(post: Post) -> set[int]:
+    """Return the primary keys of the members that are expected at the event: all, or those of its working group."""
+    member_pks = active_member_pks(post)
+    if post.invited_area_id:
+        meeting = Post.objects.filter(pk=post.pk).expecting(OuterRef(OuterRef("pk")))
+        member_pks &= set(Member.objects.filter(Exists(meeting)).values_list("pk", flat=True))
+    return member_pks
+
+
+def active_member_pks(post: Post) -> set[int]:
     """Return the primary keys of the active members, or of those that were active when the event ended."""
     if post.ends_at and post.is_over:
         return _member_pks_active_at(post.ends_at)

@@ -15,3 +15,11 @@ def describe_event_for_publishing(post: Post) -> str:
     else:
         terms = gettext("The event or its last day to register has passed, so nobody can register. Check the dates.")
     return f"{post.when}. {post.where}. {terms}"
+
+
+def describe_working_group(post: Post) -> list[str]:
+    """Return a sentence on who is invited to a working group's meeting, or none for another post."""
+    if post.invited_area is None:
+        return []
+    message = gettext("Only the members with the interest “%(area)s” are invited. Others can still register.")
+    return [message % {"area": post.invited_area}]

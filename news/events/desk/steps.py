@@ -98,7 +98,7 @@ class AddAttendee(EventStep):
     def _offer_counted_members(self) -> None:
         """Offer also the members that have left since the event, and say how a person counts for a member."""
         field = cast(forms.ModelChoiceField, self.fields["member"])
-        member_pks = meeting.counted_member_pks(self.record).union(Member.objects.public().values_list("pk", flat=True))
+        member_pks = meeting.active_member_pks(self.record).union(Member.objects.public().values_list("pk", flat=True))
         field.queryset = Member.objects.filter(pk__in=member_pks)
         field.widget.choices = [("", field.empty_label), *meeting.label_members(member_pks).items()]
         field.help_text = gettext(
@@ -112,9 +112,7 @@ class AddAttendee(EventStep):
         words = normalise_organisation_name(typed)
         if self.record.admits_guests or self.cleaned_data.get("member") or not words:
             return typed
-        for name in Member.objects.filter(pk__in=meeting.counted_member_pks(self.record)).values_list(
-            "name", flat=True
-        ):
+        for name in Member.objects.filter(pk__in=meeting.active_member_pks(self.record)).values_list("name", flat=True):
             if normalise_organisation_name(name) == words:
                 message = gettext("%(name)s is a member. Choose it under “Member”, so that it is counted.")
                 raise forms.ValidationError(message % {"name": name})

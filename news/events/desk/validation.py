@@ -8,6 +8,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import require_not_none
+from members.models import Area, Member
 from news.models import Post, Registration
 from news.models.event import format_date_and_time
 
@@ -41,12 +42,27 @@ def event_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["last_day"] = _("Registration cannot end after the event has started.")
     if typed["admits_guests"] and typed.get("members_only"):
         faults["admits_guests"] = _("Guests cannot see a post that is for members only. Untick one of the two.")
+    area = typed.get("invited_area")
+    # A draft may wait for its group to be filled. The publishing page checks it.
+    if stored.status != Post.Status.DRAFT and area != stored.invited_area and (reason := why_nobody_is_invited(area)):
+        faults["invited_area"] = reason
     if typed["places"]:
         given = rows.coming().count()
         if typed["places"] < given:
             message = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
             faults["places"] = message % {"count": given}
     return _dates_before_publication_errors(typed, stored) | faults
+
+
+def why_nobody_is_invited(area: Area | None) -> str:
+    """Return an error message if an event is for this working group and the group is empty, or else ""."""
+    if area is None or Member.objects.public().filter(areas=area).exists():
+        return ""
+    message = _(
+        "No active member has the interest “%(area)s”, so nobody would be invited. Tick it in the members’ details,"
+        " or choose another working group."
+    )
+    return message % {"area": area}
 
 
 def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]:

@@ -2,11 +2,13 @@
 
 import pytest
 from django.urls import reverse
+from lxml import html
 
 from cluster_portal.base.forms.changes import format_field_value
 from cluster_portal.base.required import require_not_none
 from members.models import Area, AreaEvent, Member
 from tests.support import factories
+from tests.support.forms import filled_in
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -105,6 +107,26 @@ def test_an_area_in_use_is_not_removed_and_the_page_says_by_what(desk, applicant
     assert Area.objects.filter(pk=area.pk).exists()
     Member.objects.get().areas.clear()
     assert "Ši sritis naudojama (prašymai: 1)." in desk.get(delete(area)).content.decode()
+
+
+def test_an_area_with_a_meeting_is_not_removed(desk):
+    area = require_not_none(Area.objects.first())
+    factories.event(invited_area=area)
+    assert "Ši sritis naudojama (renginiai: 1)." in desk.post(delete(area), follow=True).text
+
+
+def test_an_areas_page_leads_to_its_members_a_letter_and_a_meeting(desk, client):
+    area = require_not_none(Area.objects.first())
+    area.members.set([factories.member("Alfa"), factories.member("Gama", status="former")])
+    factories.member("Beta")
+    links = html.fromstring(desk.get(change(area)).text).xpath("//ul[@class='object-tools']//a")
+    members, letter, meeting = (desk.get(link.get("href")) for link in links[:3])
+    assert links[0].text_content().strip() == "Nariai (1)"
+    for page in (members, letter):
+        assert [name in page.text for name in ("Alfa", "Beta", "Gama")] == [True, False, False]
+    assert filled_in(meeting, "title_lt")["invited_area"] == str(area.pk)
+    client.force_login(factories.person(is_staff=True, desk_areas=["members"]))
+    assert "/admin/news/" not in client.get(change(area)).text
 
 
 def test_a_refused_removal_does_not_warn_of_unsaved_changes(desk):

@@ -11,7 +11,7 @@ from django.template.loader import render_to_string
 from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.desk.log.trails import describe_history_row
-from members.models import Member, Municipality, User
+from members.models import Area, Member, Municipality, User
 
 pytestmark = pytest.mark.django_db
 TRACKED = [model for model in apps.get_models() if hasattr(model, "events")]
@@ -27,7 +27,7 @@ VALUES = {
     models.CharField: ("senas", "naujas"),
     models.TextField: ("senas", "naujas"),
 }
-NAME_FIELDS = {Member: "name", Municipality: "name_lt", User: "email"}
+NAME_FIELDS = {Area: "name_lt", Member: "name", Municipality: "name_lt", User: "email"}
 
 
 def two_values(field):

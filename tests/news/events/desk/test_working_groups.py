@@ -1,0 +1,209 @@
+"""Tests of an event for one working group: who is invited, and who is expected."""
+
+from datetime import datetime, timedelta
+from io import BytesIO
+
+import pytest
+from django.db import connection
+from django.utils import timezone
+from pypdf import PdfReader
+
+from cluster_portal.mail.models import OutgoingMail, Subscription
+from members.models import Area, Member
+from members.people.corrected_addresses import AddressCorrection
+from news.events import reports
+from news.events.desk import downloads, meeting
+from news.mail.missed_invitations import resend_missed_invitations
+from news.models import Post, Registration
+from news.tasks import mail_new_posts
+from tests.support import factories
+from tests.support.desk_pages import overview_url
+from tests.support.forms import filled_in
+from tests.support.news.posts import desk_url
+from tests.support.news.registrations import edit, register
+
+pytestmark = pytest.mark.django_db
+ADD = "/admin/news/post/add/?kind=event"
+EMPTY = "Interesų srities „Robotika“ nepasirinko nė vienas aktyvus narys"
+
+
+def database_time() -> datetime:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT clock_timestamp()")
+        return cursor.fetchone()[0]
+
+
+@pytest.fixture(autouse=True)
+def year(db, in_may, clock):
+    """Move to May of the next year, because the database's own clock dates the changes of a group."""
+    year = database_time().year + 1
+    clock.set(year, 5, 4, 10)
+    return year
+
+
+def create_group(*members: Member) -> Area:
+    group = Area.objects.create(slug="robotika", name_lt="Robotika", name_en="Robotics")
+    group.members.set(members)
+    return group
+
+
+@pytest.fixture
+def group(members):
+    """Return the group of Alfa and Beta. Gama's person and an outsider subscribe to the news."""
+    for who in ("gama", "svecias"):
+        Subscription.objects.choose(f"{who}@example.org", "news", True, "lt")
+    return create_group(members["Alfa"], members["Beta"])
+
+
+def publishing_page(*posts: Post) -> str:
+    return "/admin/news/post/publish/?" + "&".join(f"post={post.pk}" for post in posts)
+
+
+def publish(desk, *posts: Post, **changes) -> None:
+    """Publish the posts with what the page proposes, and queue their emails."""
+    page = publishing_page(*posts)
+    desk.post(page, {**filled_in(desk.get(page), "seen"), **changes})
+    mail_new_posts()
+
+
+def emailed(post: Post) -> list[str]:
+    mails = OutgoingMail.objects.filter(series=post.topic).exclude(status="discarded")
+    return sorted(address.partition("@")[0] for address in mails.values_list("to", flat=True))
+
+
+def arrive(event: Post, member: Member) -> None:
+    Registration.objects.create(post=event, member=member, name="Ona", status="coming", attended=True)
+
+
+def sentence(event: Post) -> str:
+    turnout = meeting.count_members(event)
+    assert turnout
+    return turnout.sentence
+
+
+def test_two_meetings_of_7_members_out_of_30_invite_only_those_and_are_in_the_report(year, desk, clock):
+    members = [factories.member(contact_email=f"n{number:02}@example.org") for number in range(30)]
+    group = create_group(*members[:7])
+    Subscription.objects.choose("svecias@example.org", "news", True, "lt")
+    times = {"starts_at": f"{year}-05-14 10:00", "ends_at": f"{year}-05-14 12:00"}
+    typed = {"title_lt": "Grupė", "body_lt": "Tekstas", **times}
+    desk.post(ADD, {**filled_in(desk.get(f"{ADD}&invited_area={group.pk}"), "title_lt"), **typed})
+    first = Post.objects.get(title_lt="Grupė")
+    assert "Išsiųsti darbo grupei (gavėjų: 7)" in desk.get(publishing_page(first)).text
+    desk.post(desk_url(first, "copy/"), {"starts_at": f"{year}-06-11 10:00"})
+    events = Post.objects.filter(title_lt="Grupė").order_by("starts_at")
+    for event in events.all():
+        publish(desk, event)
+        assert emailed(event) == [f"n{number:02}" for number in range(7)]
+        arrive(event, members[0])
+    clock.set(year, 7, 1)
+    assert [sentence(event) for event in events] == ["Dalyvavo 1 narys iš 7."] * 2
+    assert reports.figures(year)[0].values == [2]
+
+
+def test_a_meeting_that_is_published_with_other_posts_still_goes_only_to_its_group(desk, group):
+    of_group = factories.event("grupe", status="draft", invited_area=group)
+    of_all = factories.event("visi", status="draft")
+    publish(desk, of_group, of_all)
+    assert emailed(of_group) == ["alfa", "beta"]
+    assert emailed(of_all) == ["alfa", "beta", "gama", "svecias"]
+
+
+def test_a_later_invitation_is_offered_only_for_the_group(desk, group, members):
+    event = factories.event(is_mailed=False, invited_area=group)
+    page = desk_url(event, "invite/")
+    desk.post(page, {**filled_in(desk.get(page), "seen"), "to": ["subscribers"]})
+    assert emailed(event) == []
+    desk.post(page, filled_in(desk.get(page), "seen"))
+    assert emailed(event) == ["alfa", "beta"]
+    group.members.add(members["Gama"])
+    desk.post(page, filled_in(desk.get(page), "seen"))
+    assert emailed(event) == ["alfa", "beta", "gama"]
+
+
+def test_choosing_the_group_afterwards_stops_the_other_invitations_for_good(desk, group, members):
+    event = factories.event(status="draft")
+    publish(desk, event)
+    edit(desk, event, invited_area=group.pk)
+    assert emailed(event) == ["alfa", "beta"]
+    correction = AddressCorrection(members["Gama"], "svecias@example.org", "gama@example.org", was_mistyped=True)
+    OutgoingMail.objects.filter(to=correction.old).update(status="sent", sent_at=timezone.now(), occasion=event.topic)
+    assert resend_missed_invitations(correction) == []
+
+
+def test_a_page_that_was_opened_for_the_group_does_not_publish_for_everybody(desk, group):
+    event = factories.event(status="draft", invited_area=group)
+    typed = filled_in(desk.get(publishing_page(event)), "seen")
+    edit(desk, event, invited_area="")
+    desk.post(publishing_page(event), typed)
+    assert Post.objects.get(pk=event.pk).is_hidden
+
+
+@pytest.mark.parametrize("is_chosen_later", [False, True])
+def test_a_waiting_list_is_not_invited_to_the_groups_next_meeting(desk, group, is_chosen_later):
+    event = factories.event(places=1, invited_area=None if is_chosen_later else group)
+    for who in ("alfa", "gama"):
+        register(event, who)
+    page = desk_url(event, "copy/")
+    desk.post(page, filled_in(desk.get(page), "starts_at"))
+    copy = Post.objects.get(status="draft")
+    if is_chosen_later:
+        edit(desk, copy, invited_area=group.pk)
+    publish(desk, copy)
+    assert emailed(copy) == ["alfa", "beta"]
+
+
+def test_an_empty_group_is_refused_for_all_but_a_draft(desk):
+    group = create_group(factories.member(status="suspended"))
+    draft = factories.event(status="draft")
+    assert EMPTY not in edit(desk, draft, invited_area=group.pk).text
+    assert EMPTY in desk.post(publishing_page(draft), follow=True).text
+    assert Post.objects.get(pk=draft.pk).is_hidden
+    assert EMPTY in edit(desk, factories.event("kitas"), invited_area=group.pk).text
+    assert list(group.meetings.all()) == [draft]
+
+
+def test_the_form_has_no_group_in_a_cluster_without_interests(desk):
+    assert "invited_area" in desk.get(ADD).text
+    Area.objects.all().delete()
+    assert "invited_area" not in desk.get(ADD).text
+
+
+def test_a_letter_from_the_meetings_page_goes_to_the_group(desk, group):
+    page = desk.get(desk_url(factories.event(invited_area=group), "write-to-members/")).text
+    assert ("Beta" in page, "Gama" in page) == (True, False)
+
+
+def test_the_door_the_sheet_and_the_turnout_expect_only_the_group(desk, group, members, clock):
+    event = factories.event(admits_guests=False, invited_area=group)
+    outsider = factories.member("Delta")
+    arrive(event, members["Alfa"])
+    register(event, "gama")
+    event.registrations.update(attended=True)
+    clock.set_to(event.ends_at + timedelta(hours=1))
+    page = desk.get(desk_url(event)).text
+    assert "Dalyvavo 1 narys iš 2." in page
+    assert page.count("neįskaičiuojama į darbo grupę") == 1
+    sheet = PdfReader(BytesIO(downloads.members_sheet_pdf(event))).pages[0].extract_text()
+    assert [word in sheet for word in ("Darbo grupė: Robotika", "Alfa", "Beta", "Gama")] == [True, True, True, False]
+    assert "Delta yra narys" in desk.post(desk_url(event, "add-person/"), {"name": "Ona", "organisation": "Delta"}).text
+    figures = [desk.get(overview_url(member)).context["figures"] for member in (*members.values(), outsider)]
+    assert [[(figure.number, figure.total) for figure in own[:1]] for own in figures] == [
+        [(1, 1)],
+        [(0, 1)],
+        [(1, 1)],
+        [],
+    ]
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_past_meeting_keeps_the_group_that_it_had(clock):
+    stays, leaves, joins, also_joins = (factories.member() for _ in range(4))
+    group = create_group(stays, leaves)
+    clock.set_to(database_time())
+    Member.objects.update(joined_on=timezone.localdate() - timedelta(days=100))
+    event = factories.event(starts_at=timezone.now() - timedelta(days=9), admits_guests=False, invited_area=group)
+    group.members.set([stays, joins, also_joins])
+    assert meeting.counted_member_pks(event) == {stays.pk, leaves.pk}
+    coming = factories.event("kitas", invited_area=group)
+    assert meeting.counted_member_pks(coming) == {stays.pk, joins.pk, also_joins.pk}
