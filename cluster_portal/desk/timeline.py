@@ -101,7 +101,8 @@ class Timeline:
         # The forms of notes and tasks name their record in this way.
         self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
         self.log_url = Subject(type(record), record.pk).log_url
-        self.note_kinds = Note.Kind.choices
+        # Enter presses the first kind's button, which must not claim that there was a call.
+        self.note_kinds = sorted(Note.Kind.choices, key=lambda choice: choice[0] != Note.Kind.OTHER)
         self.note_readers = describe_readers(record)
         self.is_about_person = is_about_person(record)
         self.today = timezone.localdate()

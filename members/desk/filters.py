@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.filter_bar import FilterValues, values_if_several
 from cluster_portal.desk.filters import TextFilter
-from members.desk.involvement import without_recent_activity
+from members.desk.keeping_in_touch import drifting
 from members.directory.query import TITLES
 from members.models import Member, MembershipStep, Representative, Tag
 from members.models.member import LACKS, MemberQuerySet
@@ -58,18 +58,16 @@ class LackingFilter(admin.SimpleListFilter):
         return queryset
 
 
-class InactiveFilter(admin.SimpleListFilter):
-    """A filter for the members that have no activity on record in the last 12 months."""
-
+class DriftingFilter(admin.SimpleListFilter):
     title = _("involvement")
     parameter_name = "involvement"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        return [("none", _("no activity recorded in 12 months"))]
+        return [("none", _("no activity or contact in 6 months"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         if self.value() == "none":
-            return without_recent_activity(queryset)
+            return drifting(queryset)
         return queryset
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
-from django.db.models import DateTimeField, Exists, Func, OuterRef, Q, QuerySet, Subquery
+from django.db.models import DateTimeField, Func, OuterRef, Q, QuerySet, Subquery
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
@@ -43,7 +43,7 @@ class Activity:
     title: str | Promise
     # The `DeskArea` whose staff may follow its entries' links, and see who took part.
     area: str
-    # Returns the rows that show any member to be active. Each has a foreign key `member`, and its time as `at`.
+    # Returns the rows of what members did themselves. Each has a foreign key `member`, and its time as `at`.
     signs: Callable[[], QuerySet]
     # The member's reverse foreign key to these rows, such as "registrations".
     relation: str
@@ -52,8 +52,7 @@ class Activity:
     # Counts how often a member with these entries took part from the given time on. A rare activity has None, and so
     # no figure.
     turnout: Callable[[Member, list[Entry], datetime], Turnout] | None = None
-    # Returns rows like `signs`, but only of what a member really did, which the yearly report counts. A registration
-    # without coming does not count, and neither is a post about the member.
+    # Returns the rows like `signs` that the yearly report counts as taking part. A mere registration is not one.
     contributions: Callable[[], QuerySet] | None = None
     # Returns a sentence that says why a year's `contributions` are incomplete, or "" if they are not.
     caveat: Callable[[int], str] | None = None
@@ -119,16 +118,3 @@ def took_part_in_year_q(year: int) -> Q:
 def participation_caveat(year: int) -> str:
     """Return why more members may have taken part in the year than are on record, or ""."""
     return " ".join(activity.caveat(year) for activity in ACTIVITIES if activity.caveat).strip()
-
-
-def without_recent_activity(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Filter to the active members that joined before `INVOLVEMENT_PERIOD` began and have shown no activity since.
-
-    If the joining date is unknown, the date on which the record was created is used.
-    """
-    since = timezone.now() - INVOLVEMENT_PERIOD
-    joined_before = Q(joined_on__lt=timezone.localdate(since)) | Q(joined_on=None, created_at__lt=since)
-    members = members.filter(joined_before, status=Member.Status.ACTIVE)
-    for activity in ACTIVITIES:
-        members = members.filter(~Exists(activity.signs().filter(member=OuterRef("pk"), at__gte=since)))
-    return members

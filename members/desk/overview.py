@@ -13,6 +13,7 @@ from cluster_portal.desk.timeline import Entry, Timeline, entry_from_log_line, r
 from members.desk.contacts import Contact, contacts_of, representatives_prefetch
 from members.desk.duplicates import find_possible_duplicates
 from members.desk.involvement import ACTIVITIES, activity_figures, activity_timeline_entries, entries_by_activity
+from members.desk.keeping_in_touch import noted_contacts
 from members.desk.steps import available_membership_steps
 from members.fees.desk import log
 from members.fees.desk.register import FeesCard, fees_card
@@ -79,6 +80,7 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         "contacts": contacts,
         "addresses": [*addresses, member.contact_email, member.email],
         "figures": activity_figures(member, by_activity),
+        "last_contact": noted_contacts().filter(object_id=member.pk).first(),
         "fees_card": card,
         "timeline": _timeline(request, member, filled, activity_timeline_entries(by_activity, request.user), lines),
     }

@@ -1,11 +1,11 @@
 """How members take part in events, calls and posts, for their overviews and their list at the desk."""
 
-from datetime import datetime
+from datetime import date, datetime
 from itertools import groupby
 from operator import attrgetter
 
-from django.db.models import Case, DateTimeField, Exists, F, OuterRef, QuerySet, When
-from django.db.models.functions import Cast
+from django.db.models import Case, DateTimeField, Exists, F, OuterRef, Q, QuerySet, When
+from django.db.models.functions import Cast, Greatest, Least
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -17,13 +17,23 @@ from cluster_portal.desk.timeline import Entry
 from members.desk.involvement import Activity, Turnout
 from members.models import Member
 from news.events.reports import attendance_caveat, held_events
-from news.models import CallAnswer, CallPartner, Post, Registration
+from news.models import CallAnswer, CallPartner, Post, Proposal, Registration
 
 
 def _dated_registrations() -> QuerySet:
-    """Return the standing registrations, each dated by its event if the person attended, or else by its making."""
+    """Return the standing registrations, except those of people who had a place and are known to have stayed away.
+
+    Each is dated by its event if the person attended, or else by its making.
+    """
+    ended = _events_with_whole_list().filter(ends_at__lte=timezone.now())
+    stayed_away = Q(status=Registration.State.COMING, attended=False, post__in=ended.values("pk"))
     attended = When(attended=True, post__starts_at__lte=timezone.now(), then="post__starts_at")
-    return Registration.objects.listed().annotate(at=Case(attended, default="created_at"))
+    return Registration.objects.listed().exclude(stayed_away).annotate(at=Case(attended, default="created_at"))
+
+
+def _events_with_whole_list() -> QuerySet:
+    """Return the events whose absences are known: people are marked as present, and make up the whole head count."""
+    return held_events().filter(marked__gte=Greatest("head_count", 1))
 
 
 def _dated_attendances() -> QuerySet:
@@ -32,17 +42,11 @@ def _dated_attendances() -> QuerySet:
 
 
 def _count_attended_events(member: Member, entries: list[Entry], since: datetime) -> Turnout:
-    """Count the events at which somebody from the member was present, out of those for which that is known.
-
-    A member is known to have been absent only if others are marked as present, and they make up the whole head count.
-    """
-    present = member.registrations.listed().filter(attended=True, post=OuterRef("pk"))
-    events = []
-    for start, came, marked, head_count in held_events().values_list(
-        "starts_at", Exists(present), "marked", "head_count"
-    ):
-        if came or marked >= (head_count or 1):
-            events.append((start, came))
+    """Count the events at which somebody from the member was present, out of these and those that it missed."""
+    present = Exists(member.registrations.listed().filter(attended=True, post=OuterRef("pk")))
+    expected = Post.objects.expecting(member.pk).filter(ends_at__date__gte=member.joined_on or date.min)
+    was_due = Q(pk__in=_events_with_whole_list().filter(pk__in=expected).values("pk"))
+    events = Post.objects.held().filter(present | was_due).values_list("starts_at", present)
     moments = [start for start, came in events if came]
     return _count_turnout_since(moments, since, out_of=sum(start >= since for start, _came in events))
 
@@ -95,12 +99,29 @@ def _project_entries(member: Member) -> list[Entry]:
     ]
 
 
-def _dated_published_posts() -> QuerySet:
-    """Return the published posts, each dated by its publication."""
-    return Post.objects.live().in_news().annotate(at=F("published_at"))
+def _dated_proposals() -> QuerySet:
+    return Proposal.objects.annotate(at=F("sent_at"))
+
+
+def _proposal_entries(member: Member) -> list[Entry]:
+    """Return entries without titles, which only the staff who work on news may read."""
+    return [
+        Entry(at=proposal.sent_at, icon="newspaper", what=_("Proposed a post")) for proposal in member.proposals.all()
+    ]
+
+
+def _dated_accepted_posts() -> QuerySet:
+    """Return the posts that members proposed, each dated by its acceptance unless it was published as old news."""
+    return Post.objects.filter(is_from_member=True).annotate(at=Least("created_at", "published_at"))
+
+
+def _count_own_posts(member: Member, entries: list[Entry], since: datetime) -> Turnout:
+    moments = member.posts.live().filter(is_from_member=True).values_list("published_at", flat=True)
+    return _count_turnout_since(list(moments) if entries else [], since)
 
 
 def _post_entries(member: Member) -> list[Entry]:
+    """Return an entry for each published post from or about the member."""
     posts = member.posts.live().in_news()
     return [_entry_linking_to_post(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 
@@ -161,9 +182,17 @@ ACTIVITIES = [
         name="posts",
         title=gettext_lazy("Posts"),
         area=DeskArea.NEWS,
-        signs=_dated_published_posts,
+        signs=_dated_accepted_posts,
         relation="posts",
-        turnout=_turnout_from_entries,
+        turnout=_count_own_posts,
         entries=_post_entries,
+    ),
+    Activity(
+        name="proposals",
+        title=gettext_lazy("Posts"),
+        area=DeskArea.NEWS,
+        signs=_dated_proposals,
+        relation="proposals",
+        entries=_proposal_entries,
     ),
 ]

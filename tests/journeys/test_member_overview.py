@@ -30,9 +30,9 @@ def test_a_members_phone_number_is_two_presses_from_the_start_page(person, coord
         for answer in (number, page.get_by_text("Aktyvus"), page.get_by_role("link", name="Rašyti", exact=True)):
             expect(answer).to_be_in_viewport(ratio=1)
 
-    expect(phone.get_by_label("Rūšis")).to_be_hidden()
+    as_call = phone.get_by_role("button", name="Skambutis")
+    expect(as_call).to_be_hidden()
     phone.get_by_label("Įrašykite vidinę pastabą").fill("Atsiųs brėžinius.")
-    phone.get_by_label("Rūšis").select_option("call")
-    phone.get_by_role("button", name="Pridėti", exact=True).click()
+    as_call.click()
     expect(phone.locator("#entry-1")).to_contain_text("Skambutis")
     expect(phone.locator("#entry-1")).to_contain_text("Atsiųs brėžinius.")

@@ -25,7 +25,7 @@ def test_a_card_goes_through_a_note_a_task_and_an_application_to_the_member(pers
     hand.press("button", "Išsaugoti")
 
     phone.get_by_label("Įrašykite pastabą").fill("Domisi bendru stendu.")
-    hand.press("button", "Pridėti")
+    hand.press("button", "Skambutis")
     phone.locator("#invitations summary").press("Enter")
     assert faults(phone, "prospect") == []
     hand.press("button", "Kopijuoti tekstą")

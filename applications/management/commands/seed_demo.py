@@ -38,6 +38,7 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
 from members.accounts.demo_roles import PASSWORD
 from members.demo_drawings import drawing_as_photo_files, render_all_drawings
+from members.desk.keeping_in_touch import DRIFT_PERIOD
 from members.fees.demo import create_example_fees
 from members.figures.demo import create_example_figures
 from members.figures.disclosure import published_totals
@@ -209,6 +210,7 @@ def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: Use
         if areas:
             first_area = index % len(areas)
             member.areas.set(areas[first_area : first_area + 2])
+    Member.objects.filter(slug=examples["drifting"]).update(created_at=timezone.now() - DRIFT_PERIOD)
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     _create_demo_contacts(examples["contacts"], members)

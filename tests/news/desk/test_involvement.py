@@ -6,7 +6,7 @@ import pytest
 from django.utils import timezone
 
 from members.models import Member
-from news.models import CallAnswer, CallPartner, Post, Registration
+from news.models import CallAnswer, CallPartner, Post, Proposal, Registration
 from tests.support import factories
 from tests.support.desk_pages import overview_url
 
@@ -19,7 +19,9 @@ def ago(days: int) -> datetime:
 
 
 def old_member(name: str, **fields) -> Member:
-    return factories.member(name, joined_on=ago(900).date(), **fields)
+    member = factories.member(name, joined_on=ago(900).date(), **fields)
+    Member.objects.filter(pk=member.pk).update(created_at=ago(900))
+    return member
 
 
 def held(title: str, days_ago: int, **fields) -> Post:
@@ -37,8 +39,8 @@ def call(title: str, **fields) -> Post:
     return factories.call(title.lower(), title_lt=title, published_at=ago(800), **fields)
 
 
-def post(member: Member, title: str, days_ago: int, status: str = "published") -> None:
-    fields = {"slug": title.lower(), "title_lt": title, "body_lt": "Tekstas."}
+def post(member: Member, title: str, days_ago: int, status: str = "published", is_own: bool = True) -> None:
+    fields = {"slug": title.lower(), "title_lt": title, "body_lt": "Tekstas.", "is_from_member": is_own}
     Post.objects.create(member=member, status=status, published_at=ago(days_ago), **fields)
 
 
@@ -67,6 +69,7 @@ def alfa(db):
     CallAnswer.objects.create(post=call("Atsisakyta"), member=alfa, is_withdrawn=True)
     joint_project(alfa, 60)
     post(alfa, "Lazeris", 500)
+    post(alfa, "Pristatymas", 70, is_own=False)
     post(alfa, "Juodrastis", 1, status="draft")
     return alfa
 
@@ -84,7 +87,7 @@ def test_the_figures_count_the_last_twelve_months_and_open_their_entries(desk, a
     assert found == [
         (1, 2, events),
         (1, 0, [("Atsakė į partnerių paiešką", "Stendas", "Ona")]),
-        (0, 0, [("Paskelbtas įrašas:", "Lazeris", "")]),
+        (0, 0, [("Paskelbtas įrašas:", "Pristatymas", ""), ("Paskelbtas įrašas:", "Lazeris", "")]),
     ]
 
 
@@ -118,8 +121,27 @@ def test_the_list_sorts_by_the_last_activity_and_finds_the_inactive(desk):
     assert names(desk, o="3") == by_activity
     assert names(desk, o="-3") == by_activity[::-1]
     assert f'<td class="field-last_active">{timezone.localdate(ago(100))}</td>' in desk.get(LIST).text
+    assert names(desk, involvement="none") == ["Niekada", "Partneris", "Rašė", "Seniai"]
 
-    factories.member("Naujokas", joined_on=ago(300).date())
-    factories.member("Ką tik įvestas", joined_on=None)
-    old_member("Buvęs", status="former")
-    assert names(desk, involvement="none") == ["Niekada", "Seniai"]
+
+def test_only_what_a_member_did_itself_keeps_it_from_drifting(desk):
+    post(old_member("Aprašytas"), "Pristatymas", 5, is_own=False)
+    post(old_member("Laukia paskelbimo"), "Rytoj", -1)
+    proposal = {"author": factories.person(), "kind": "news", "language": "lt", "title": "Slaptas", "body": "Tekstas."}
+    proposer = old_member("Pasiūlė")
+    Proposal.objects.create(member=proposer, **proposal)
+    ticked = held("Vizitas", 10)
+    register(old_member("Atėjo"), ticked, attended=True)
+    register(old_member("Neatėjo"), ticked, created_at=ago(20))
+    register(old_member("Negavo vietos"), ticked, status="waiting", created_at=ago(20))
+    register(old_member("Galbūt atėjo"), held("Forumas", 10, head_count=35), created_at=ago(20))
+    assert names(desk, involvement="none") == ["Aprašytas", "Neatėjo"]
+    page = desk.get(overview_url(proposer)).text
+    assert ("Pasiūlė įrašą" in page, "Slaptas" in page) == (True, False)
+
+
+def test_a_member_has_not_missed_what_took_place_before_it_joined(desk):
+    for title, days_ago in [("Senas", 100), ("Naujas", 10)]:
+        register(old_member(title), held(title, days_ago), attended=True)
+    events, *_others = desk.get(overview_url(factories.member(joined_on=ago(90).date()))).context["figures"]
+    assert (events.number, events.total) == (0, 1)
