@@ -8,8 +8,8 @@ from news.models import Post
 
 
 def next_event_with_free_places() -> Post | None:
-    """Return the soonest event at which a member can still get a place, or None. It may be for members only."""
-    for event in Post.objects.live().upcoming().with_places_taken():
+    """Return the soonest event for all members that still has a place, or None. It may be hidden from the public."""
+    for event in Post.objects.live().upcoming().filter(invited_area=None).with_places_taken():
         if event.is_open and event.free_places() != 0:
             return event
     return None

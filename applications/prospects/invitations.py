@@ -32,7 +32,8 @@ def prepare_invitations(prospect: Prospect) -> list[Invitation]:
     """Return an open prospect's invitation to apply, and then that to the next event for which a guest can register."""
     if prospect.has_declined or prospect.application_id:
         return []
-    events = [event for event in Post.objects.published().upcoming().filter(admits_guests=True) if event.is_open]
+    for_guests = Post.objects.published().upcoming().filter(admits_guests=True, invited_area=None)
+    events = [event for event in for_guests if event.is_open]
     return [_prepare_invitation(prospect, event) for event in [None, *events[:1]]]
 
 

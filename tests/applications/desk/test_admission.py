@@ -12,7 +12,7 @@ from applications.workflow import admission, voting
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
-from members.models import Member
+from members.models import Area, Member
 from members.organisation.logo import resize_to_png
 from news.models import Post
 from news.tasks import mail_new_posts
@@ -57,6 +57,7 @@ def test_the_welcome_names_the_next_event_with_a_place_and_whom_to_call(desk, ap
     soon = timezone.now() + timedelta(days=3)
     factories.event("juodrastis", starts_at=soon, status="draft")
     factories.event("uzdarytas", starts_at=soon, last_day=timezone.localdate() - timedelta(days=1))
+    factories.event("grupei", starts_at=soon, invited_area=Area.objects.first())
     full = factories.event("pilnas", starts_at=soon, places=1)
     full.registrations.create(name="Ona", email="ona@example.org", status="coming")
     factories.event("nariams", title_lt="Vizitas", members_only=True)

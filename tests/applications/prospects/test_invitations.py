@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from applications.prospects.invitations import prepare_invitations
 from cluster_portal.mail.models import OutgoingMail
+from members.models import Area
 from tests.support import factories
 from tests.support.clock import in_days
 
@@ -50,6 +51,7 @@ def test_the_event_is_the_next_one_for_which_a_guest_can_register():
     factories.event("juodrastis", admits_guests=True, starts_at=soon, status="draft")
     factories.event("atsauktas", admits_guests=True, starts_at=soon, cancelled_at=timezone.now())
     factories.event("pavelavus", admits_guests=True, starts_at=soon, last_day=in_days(-1))
+    factories.event("grupei", admits_guests=True, starts_at=soon, invited_area=Area.objects.first())
     factories.event("velesnis", admits_guests=True, starts_at=soon + timedelta(days=20))
     event = factories.event(admits_guests=True)
     assert [invitation.event for invitation in prepare_invitations(factories.prospect())] == [None, event]
