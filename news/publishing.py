@@ -18,9 +18,9 @@ from news.proposals.emails import cancel_publication_email
 def publish(posts: PostQuerySet, at: datetime | None = None, is_mailed: bool = True) -> list[Post]:
     """Publish the drafts and scheduled posts among `posts`, at once or at the time `at`, and return them.
 
-    When they appear, `tasks.mail_new_posts` emails the subscribers if `is_mailed` is true. A members-only post stays
-    members-only. Raises ValidationError if an event or a call among them would be closed for responses by the time
-    `at`.
+    When they appear, `tasks.mail_new_posts` emails the subscribers if `is_mailed` is true, except about a working
+    group's meeting. A members-only post stays members-only. Raises ValidationError if an event or a call among them
+    would be closed for responses by the time `at`.
     """
     hidden = list(posts.hidden().select_for_update(of=("self",)))
     if at and at > timezone.now():
@@ -28,7 +28,7 @@ def publish(posts: PostQuerySet, at: datetime | None = None, is_mailed: bool = T
     for post in hidden:
         post.status = Post.Status.PUBLISHED
         post.published_at = at or timezone.now()
-        post.is_mailed = is_mailed
+        post.is_mailed = is_mailed and not post.invited_area_id
         post.save()
     return hidden
 

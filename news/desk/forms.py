@@ -99,7 +99,7 @@ class PostForm(EditForm):
             "places": _("If left empty, there is no limit."),
             "last_day": _("If left empty, people can register until the event starts."),
             "admits_guests": _("Otherwise only members’ representatives can register, with their colleagues."),
-            "invited_area": _("Only the members with this interest are invited. If left empty, all can be."),
+            "invited_area": _("Only the members with this interest are invited. Leave it empty to invite all."),
             "summary_lt": _("Shown in lists and emails."),
             "slug": _("If left empty, it is made from the Lithuanian title."),
             "body_en": _("Without an English text the English page shows the Lithuanian one and says so."),

@@ -75,10 +75,16 @@ class EventKind(PostKind):
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
-        """Ask for a confirmation if the event is postponed but its registration would stay closed."""
+        """Ask for a confirmation if other members would be invited, or a postponed event would stay closed."""
         if form.cleaned_data.get("invited_area"):
             # An earlier event's waiting list may have people from outside the group.
             form.instance.waiting_list_of = None
+        if not form.errors and form.instance.to_members_by_id and "invited_area" in form.changed_data:
+            message = gettext(
+                "The invitations have not gone out yet, and would now go to other members than you confirmed. If that"
+                " is what you want, save again."
+            )
+            form.require_resubmit_to_confirm("asked_group", "invited_area", message)
         if not form.errors and validation.is_postponed_with_expired_deadline(form.cleaned_data, form.instance):
             message = gettext(
                 "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "

@@ -99,6 +99,11 @@ class EventDetails(models.Model):
         return timezone.localdate(self.starts_at) <= timezone.localdate()
 
     @property
+    def counts_members(self) -> bool:
+        """Return whether the door counts organisations too, as it does at a general or a working group's meeting."""
+        return not self.admits_guests or self.invited_area_id is not None
+
+    @property
     def when(self) -> str:
         """Return the event's day and hours in the current language, or an empty string if the post has no times.
 

@@ -20,6 +20,7 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import User
 from news.desk.forms import DAY_AND_TIME
+from news.events.desk.publishing_notes import describe_working_group
 from news.events.desk.validation import is_implausibly_distant
 from news.mail import audiences
 from news.models import TEXTS, Document, Post
@@ -156,7 +157,7 @@ class CopyEvent(Step[Post]):
             sentences.append(gettext("The last day to register moves with the start."))
         if event.online_url:
             sentences.append(gettext("The link to join online is not copied. Add the new one when you have it."))
-        return Preview(sentences)
+        return Preview(sentences + describe_working_group(event))
 
     def take(self, by: User) -> str:
         """Save the copy, unless the event already exists at that time, as it does after a second press."""

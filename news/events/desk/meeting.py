@@ -1,4 +1,4 @@
-"""The members at an event without guests: which of them count, and how many have come.
+"""The members at a meeting: which of them count, and how many have come.
 
 People read a quorum off these numbers, so later changes of membership must not alter those of a past event.
 """
@@ -45,8 +45,8 @@ class MemberTurnout:
 
 
 def count_members(post: Post) -> MemberTurnout | None:
-    """Count the members with somebody marked as present. Return None if guests may come or nobody can be marked."""
-    if post.admits_guests or not post.takes_attendance:
+    """Count the members with somebody marked as present. Return None if the event counts none, or not yet."""
+    if not post.counts_members or not post.takes_attendance:
         return None
     member_pks = counted_member_pks(post)
     arrived = post.registrations.listed().filter(attended=True).values_list("member", flat=True)

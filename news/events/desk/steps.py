@@ -92,7 +92,7 @@ class AddAttendee(EventStep):
         super().__init__(*args, **kwargs)
         if self.record.has_begun or not (self.record.takes_attendance and self.record.address):
             del self.fields["is_here"]
-        if self.record.takes_attendance and not self.record.admits_guests:
+        if self.record.takes_attendance and self.record.counts_members:
             self._offer_counted_members()
 
     def _offer_counted_members(self) -> None:
@@ -110,7 +110,7 @@ class AddAttendee(EventStep):
         """Refuse a member's name as a guest's organisation where members are counted, because a guest is not."""
         typed: str = self.cleaned_data["organisation"]
         words = normalise_organisation_name(typed)
-        if self.record.admits_guests or self.cleaned_data.get("member") or not words:
+        if not self.record.counts_members or self.cleaned_data.get("member") or not words:
             return typed
         for name in Member.objects.filter(pk__in=meeting.active_member_pks(self.record)).values_list("name", flat=True):
             if normalise_organisation_name(name) == words:

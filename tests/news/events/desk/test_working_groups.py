@@ -17,6 +17,7 @@ from news.mail.missed_invitations import resend_missed_invitations
 from news.models import Post, Registration
 from news.tasks import mail_new_posts
 from tests.support import factories
+from tests.support.clock import in_days
 from tests.support.desk_pages import overview_url
 from tests.support.forms import filled_in
 from tests.support.news.posts import desk_url
@@ -139,6 +140,16 @@ def test_a_page_that_was_opened_for_the_group_does_not_publish_for_everybody(des
     assert Post.objects.get(pk=event.pk).is_hidden
 
 
+def test_dropping_the_group_before_the_emails_leave_needs_a_second_save_and_reaches_no_subscriber(desk, group):
+    event = factories.event(status="draft", invited_area=group)
+    desk.post(publishing_page(event), filled_in(desk.get(publishing_page(event)), "seen"))
+    asked = edit(desk, event, invited_area="")
+    assert group.meetings.exists()
+    desk.post(desk_url(event, "change/"), filled_in(asked, "title_lt"))
+    mail_new_posts()
+    assert emailed(event) == ["alfa", "beta", "gama"]
+
+
 @pytest.mark.parametrize("is_chosen_later", [False, True])
 def test_a_waiting_list_is_not_invited_to_the_groups_next_meeting(desk, group, is_chosen_later):
     event = factories.event(places=1, invited_area=None if is_chosen_later else group)
@@ -174,8 +185,9 @@ def test_a_letter_from_the_meetings_page_goes_to_the_group(desk, group):
     assert ("Beta" in page, "Gama" in page) == (True, False)
 
 
-def test_the_door_the_sheet_and_the_turnout_expect_only_the_group(desk, group, members, clock):
-    event = factories.event(admits_guests=False, invited_area=group)
+@pytest.mark.parametrize("admits_guests", [False, True])
+def test_the_door_the_sheet_and_the_turnout_expect_only_the_group(desk, group, members, clock, admits_guests):
+    event = factories.event(admits_guests=admits_guests, invited_area=group)
     outsider = factories.member("Delta")
     arrive(event, members["Alfa"])
     register(event, "gama")
@@ -183,6 +195,7 @@ def test_the_door_the_sheet_and_the_turnout_expect_only_the_group(desk, group, m
     clock.set_to(event.ends_at + timedelta(hours=1))
     page = desk.get(desk_url(event)).text
     assert "Dalyvavo 1 narys iš 2." in page
+    assert "?list=members" in page
     assert page.count("neįskaičiuojama į darbo grupę") == 1
     sheet = PdfReader(BytesIO(downloads.members_sheet_pdf(event))).pages[0].extract_text()
     assert [word in sheet for word in ("Darbo grupė: Robotika", "Alfa", "Beta", "Gama")] == [True, True, True, False]
@@ -197,13 +210,17 @@ def test_the_door_the_sheet_and_the_turnout_expect_only_the_group(desk, group, m
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_past_meeting_keeps_the_group_that_it_had(clock):
-    stays, leaves, joins, also_joins = (factories.member() for _ in range(4))
-    group = create_group(stays, leaves)
+def test_a_past_meeting_keeps_the_group_that_it_had_when_it_was_published_for_it(clock):
     clock.set_to(database_time())
-    Member.objects.update(joined_on=timezone.localdate() - timedelta(days=100))
-    event = factories.event(starts_at=timezone.now() - timedelta(days=9), admits_guests=False, invited_area=group)
-    group.members.set([stays, joins, also_joins])
+    stays, leaves, joins = (factories.member(joined_on=in_days(-100)) for _ in range(3))
+    event = factories.event(starts_at=timezone.now() - timedelta(days=9))
+    group = create_group(stays, leaves)
+    event.invited_area = group
+    event.save()
+    group.members.set([stays, joins])
+    event.venue = "Alytus"
+    event.save()
     assert meeting.counted_member_pks(event) == {stays.pk, leaves.pk}
     coming = factories.event("kitas", invited_area=group)
-    assert meeting.counted_member_pks(coming) == {stays.pk, joins.pk, also_joins.pk}
+    group.members.remove(stays)
+    assert meeting.counted_member_pks(coming) == {joins.pk}
