@@ -32,7 +32,7 @@ def drifting(members: QuerySet[Member]) -> QuerySet[Member]:
     A member that joined or was entered within that time is left out, because the portal knows only a part of it.
     """
     since = timezone.now() - DRIFT_PERIOD
-    first_day = timezone.localdate(since)
+    first_day = timezone.localdate() - DRIFT_PERIOD
     members = members.filter(status=Member.Status.ACTIVE, is_coordinator=False, created_at__lt=since)
     members = members.exclude(joined_on__gte=first_day)
     for activity in ACTIVITIES:

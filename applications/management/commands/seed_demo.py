@@ -210,7 +210,9 @@ def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: Use
         if areas:
             first_area = index % len(areas)
             member.areas.set(areas[first_area : first_area + 2])
-    Member.objects.filter(slug=examples["drifting"]).update(created_at=timezone.now() - DRIFT_PERIOD)
+    # The desk judges a member's silence only if the portal has known it for this long.
+    known_since = timezone.now() - DRIFT_PERIOD
+    Member.objects.exclude(joined_on__gte=timezone.localdate(known_since)).update(created_at=known_since)
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     _create_demo_contacts(examples["contacts"], members)

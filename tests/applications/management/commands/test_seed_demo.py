@@ -21,6 +21,7 @@ from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
 from members.demo_drawings import FOLDER, drawing_as_photo_files
+from members.desk.keeping_in_touch import drifting
 from members.desk.translating.texts import list_untranslated_texts
 from members.models import Member, MemberPhoto, Representative, TagGroup, User
 from news.demo import _create_demo_event
@@ -57,6 +58,13 @@ def test_the_demo_has_an_open_and_a_decided_question(client):
         assert question.is_example
         assert question.title.endswith("(pavyzdys)")
         assert "Pradėtas balsavimas raštu" in client.get(reverse("admin:question", args=[question.pk])).text
+
+
+def test_the_silent_members_are_drifting_and_the_founders_who_voted_are_not():
+    assert [member.name for member in drifting(Member.objects.all())] == [
+        "Dešimtoji mikrono (pavyzdys)",
+        "Marijampolės LEZ",
+    ]
 
 
 def test_the_demo_has_an_example_at_each_stage():
