@@ -78,7 +78,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
 
     @admin.display(description=_("last contact"))
     def last_contact(self, prospect: Prospect) -> str | None:
-        """Count a plain note too, because a call or an invitation is often noted without choosing the kind."""
+        """Show the latest note of any kind. Unlike for a member, an emailed invitation is contact too."""
         note = max(prospect.notes.all(), key=lambda note: note.day, default=None)
         if note is None:
             return None

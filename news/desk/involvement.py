@@ -42,11 +42,11 @@ def _dated_attendances() -> QuerySet:
 
 
 def _count_attended_events(member: Member, entries: list[Entry], since: datetime) -> Turnout:
-    """Count the events at which somebody from the member was present, out of these and those that it missed."""
+    """Count the events that the member attended. The total adds those at which it was expected and absent."""
     present = Exists(member.registrations.listed().filter(attended=True, post=OuterRef("pk")))
     expected = Post.objects.expecting(member.pk).filter(ends_at__date__gte=member.joined_on or date.min)
-    was_due = Q(pk__in=_events_with_whole_list().filter(pk__in=expected).values("pk"))
-    events = Post.objects.held().filter(present | was_due).values_list("starts_at", present)
+    was_expected = Q(pk__in=_events_with_whole_list().filter(pk__in=expected).values("pk"))
+    events = Post.objects.held().filter(present | was_expected).values_list("starts_at", present)
     moments = [start for start, came in events if came]
     return _count_turnout_since(moments, since, out_of=sum(start >= since for start, _came in events))
 
@@ -116,8 +116,11 @@ def _dated_accepted_posts() -> QuerySet:
 
 
 def _count_own_posts(member: Member, entries: list[Entry], since: datetime) -> Turnout:
+    """Count the published posts that the member proposed. Its `entries` also have the cluster's posts about it."""
+    if not entries:
+        return Turnout(0, None)
     moments = member.posts.live().filter(is_from_member=True).values_list("published_at", flat=True)
-    return _count_turnout_since(list(moments) if entries else [], since)
+    return _count_turnout_since(list(moments), since)
 
 
 def _post_entries(member: Member) -> list[Entry]:

@@ -18,7 +18,7 @@ def describe_event_for_publishing(post: Post) -> str:
 
 
 def describe_working_group(post: Post) -> list[str]:
-    """Return a sentence on who is invited to a working group's meeting, or none for another post."""
+    """Return the sentence that says who is invited to a group's meeting. The list is empty for other posts."""
     if post.invited_area is None:
         return []
     message = gettext("Only the members with the interest “%(area)s” are invited. Others can still register.")
