@@ -6,11 +6,13 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any
 
+import font_source_sans_pro
 from PIL import ImageFont
 
 from cluster_portal.base.text.spacing import keep_spacing
 
 FONTS = Path(__file__).with_name("fonts")
+SANS_FONTS = Path(font_source_sans_pro.__file__).with_name("files")
 # These are the ranges of code points that Libertinus Serif, the text font, has in every style that the layouts use.
 # Typst refuses to write a PDF/A with a character that no font has, and an unusual name must never block a decision.
 HAS_GLYPHS = [

@@ -4,9 +4,7 @@ import io
 import re
 import unicodedata
 from math import sqrt
-from pathlib import Path
 
-import font_source_sans_pro
 from django.contrib.auth.decorators import login_not_required
 from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
@@ -20,6 +18,7 @@ from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_b
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.light_copies import decode_stored_picture
 from cluster_portal.identity.current import identity
+from cluster_portal.reports.glyphs import SANS_FONTS
 from members.models import Member
 
 WIDTH = 1200
@@ -33,7 +32,6 @@ LOGO_BOTTOM = 200
 PAPER = "#fafbf9"
 INK = "#1c211f"
 MUTED = "#545e59"
-FONTS = Path(font_source_sans_pro.__file__).with_name("files")
 TEXT_LINES_MAX = 3
 # The font has raised and lowered digits, but no such plus or minus. So 10⁻³ is drawn as 10^(−3).
 SHIFTED_SIGNS = {"^": re.compile("[⁰¹²³⁴-⁹]*[⁺⁻⁼][⁰¹²³⁴-ⁿ]*"), "_": re.compile("[₀-₉]*[₊₋₌][₀-₎]*")}
@@ -64,7 +62,7 @@ def social_image_view(request: HttpRequest, slug: str = "") -> HttpResponse:
 
 
 def load_font(weight: str, size: int) -> ImageFont.FreeTypeFont:
-    return ImageFont.truetype(FONTS / f"SourceSansPro-{weight}.ttf", size)
+    return ImageFont.truetype(SANS_FONTS / f"SourceSansPro-{weight}.ttf", size)
 
 
 def render_social_image(member: Member | None) -> bytes:
