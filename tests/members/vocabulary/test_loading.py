@@ -11,8 +11,9 @@ from cluster_portal.identity.cluster_file import OWN_FILE
 from cluster_portal.identity.models import LaidOut
 from deploy.installation import copy_cluster_file
 from members.models import Member, MemberEvent, Tag, TagCoverage, TagGroup, TagName
-from members.vocabulary import loading
+from members.vocabulary import loading, reading
 from tests.support import factories
+from tests.support.forms import filled_in
 from tests.support.members.searching import tag_named
 
 pytestmark = pytest.mark.django_db
@@ -176,6 +177,64 @@ def test_replacing_removes_idle_terms_and_no_upgrade_brings_them_back(food):
     upgrade()
     call_command("load_vocabulary", food)
     assert rows() == before
+
+
+LOAD = "/admin/members/tag/load/"
+REMOVE = "/admin/members/tag/unload/"
+
+
+def offered_steps(desk) -> list[str]:
+    page = desk.get(reverse("admin:members_tag_changelist")).text
+    return [step for step in (LOAD, REMOVE) if step in page]
+
+
+def press_step(desk, step: str) -> None:
+    assert desk.post(step, filled_in(desk.get(step), "seen")).status_code == 302
+
+
+def test_the_desk_loads_the_default_vocabulary_and_removes_it_for_good(desk, monkeypatch):
+    monkeypatch.setattr(loading, "DEFAULT_FILE", reading.DEFAULT_FILE)
+    member = factories.member("A", offers=["lazerinis pjovimas", "aliuminio frezavimas"])
+    assert offered_steps(desk) == [LOAD]
+    press_step(desk, LOAD)
+    assert (offered_steps(desk), offering("mechaninis apdirbimas")) == ([REMOVE], ["A"])
+    assert english()["lazerinis pjovimas"] == "laser cutting"
+
+    press_step(desk, REMOVE)
+    upgrade()
+    assert (offered_steps(desk), TagGroup.objects.count()) == ([LOAD], 0)
+    assert english() == {"lazerinis pjovimas": "laser cutting", "aliuminio frezavimas": ""}
+    member.refresh_from_db()
+    assert member.offers == ["lazerinis pjovimas", "aliuminio frezavimas"]
+    log = desk.get(reverse("admin:log")).text
+    assert ("žodynas įkeltas" in log, "žodynas pašalintas" in log) == (True, True)
+
+    press_step(desk, LOAD)
+    assert offering("mechaninis apdirbimas") == ["A"]
+
+
+def test_a_removed_term_leaves_no_trace_in_the_offers_and_descriptions_that_named_it(default_file):
+    default_file.write_text(f'{METAL}related = ["lazeriai = lasers"]')
+    factories.member("A", offers=["lazerių nuoma"])
+    factories.member("B", summary_lt="Turime lazerius.")
+
+    def derived() -> list[list]:
+        return [list(TagCoverage.objects.values()), list(Member.objects.values_list("search_vector"))]
+
+    before = derived()
+    upgrade()
+    assert offering("laser cutting") == ["A"]
+    loading.remove_vocabulary()
+    assert derived() == before
+
+
+@pytest.mark.parametrize("step", [LOAD, REMOVE])
+def test_the_desk_leaves_a_clusters_own_vocabulary_alone(desk, food, step):
+    submitted = filled_in(desk.get(step), "seen")
+    call_command("load_vocabulary", food)
+    before = rows()
+    assert "Klasteris turi savo žodyną" in desk.post(step, submitted).text
+    assert (offered_steps(desk), rows()) == ([], before)
 
 
 def test_a_corrected_file_corrects_its_idle_terms(food):
