@@ -1,5 +1,6 @@
 """Tags of offers and needs, prepared for display in the active language."""
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable
 from itertools import chain
@@ -130,6 +131,11 @@ def disambiguate_tag_names(tags: list[ShownTag]) -> list[ShownTag]:
     """Add the Lithuanian wording to the tags that read alike, for a list that keeps them apart."""
     counts = Counter(tag.name.casefold() for tag in tags)
     return [tag._replace(note=tag.value) if counts[tag.name.casefold()] > 1 else tag for tag in tags]
+
+
+def capitalised(name: str) -> str:
+    """Return a tag's name, which may be HTML, with a capital. Symbols such as "pH" and "µm" keep their meaning."""
+    return re.sub(r"^(<[^>]*>)*+([^\W\dµμ])(?![A-Z])", lambda start: start[0][:-1] + start[2].upper(), name)
 
 
 def join_html(tags: Iterable[ShownTag]) -> SafeString:

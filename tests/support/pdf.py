@@ -38,4 +38,5 @@ def tags(document: bytes) -> list[str]:
 
 def links(document: bytes) -> list[str]:
     annotations = [one for page in PdfReader(BytesIO(document)).pages for one in page.get("/Annots", [])]
-    return [one.get_object()["/A"]["/URI"] for one in annotations]
+    # A link within the document has no action.
+    return [one.get_object()["/A"]["/URI"] for one in annotations if "/A" in one.get_object()]

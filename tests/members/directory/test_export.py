@@ -71,6 +71,7 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
     [
         ("/nariai/export.csv", "views.EXPORTS"),
         ("/en/members/export.json?kind=other", "views.EXPORTS"),
+        ("/nariai/katalogas.pdf", "catalogue.views.CATALOGUES"),
         ("/nariai/alfa/share.png", "social_image.PICTURES"),
     ],
 )
@@ -93,7 +94,7 @@ def test_nginx_limits_how_often_one_client_asks_for_what_is_made_each_time(clien
     places = dict(re.findall(r"^location (?:~ )?(\S+) \{\n +limit_req zone=(\w+) ", site, re.M))
     [files] = [place for place, zone in places.items() if zone == "client_files"]
     assert places["/"] == "client_pages"
-    names = ("members:csv", "members:json", "members:picture", "sitemap", "sitemap-file")
+    names = ("members:csv", "members:json", "members:catalogue", "members:picture", "sitemap", "sitemap-file")
     parts: dict[str, list[str | int]] = {"members:picture": ["alfa"], "sitemap-file": [2]}
     for language in ("lt", "en"):
         with override(language):
