@@ -5,9 +5,6 @@ from collections.abc import Iterable
 from itertools import chain
 from typing import NamedTuple
 
-from django.contrib.postgres.aggregates import ArrayAgg
-from django.db.models import Q
-
 from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.tags import EnglishNames, merge_namesakes, with_namesakes
@@ -28,18 +25,14 @@ class Facets(NamedTuple):
 
     offers: list[str]
     seeks: list[str]
-    area: list[str]
     kind: str
-    is_founder: bool
     municipality: str | None
 
 
 @cached_part
 def facets_of_members() -> dict[int, Facets]:
     """Return the facets of every active member, by its primary key."""
-    slugs = ArrayAgg("areas__slug", filter=Q(areas__isnull=False), default=[])
-    members = Member.objects.public().order_by().annotate(slugs=slugs)
-    rows = members.values_list("pk", "offers", "seeks", "slugs", "kind", "is_founder", "municipality")
+    rows = Member.objects.public().order_by().values_list("pk", *Facets._fields)
     return {row[0]: Facets(*row[1:]) for row in rows}
 
 

@@ -4,12 +4,13 @@ from django import template
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.text.typed_lists import listed, separator
-from members.directory.tags import join_html, translate_tags
+from members.directory.tags import capitalised, join_html, translate_tags
 
 register = template.Library()
 register.filter(listed)
 register.filter(separator)
 register.filter(join_html)
+register.filter(capitalised, is_safe=True)
 
 
 @register.filter

@@ -7,7 +7,8 @@ from playwright.sync_api import expect
 
 from cluster_portal.base.required import require_not_none
 from members.models import Area
-from tests.support import factories
+from tests.journeys.audit import faults
+from tests.support import factories, pdf
 from tests.support.news.posts import make_post
 from tests.support.photographs import logo
 
@@ -15,7 +16,13 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture
-def members(transactional_db):
+def sidebar(monkeypatch):
+    """Let a directory of 21 members count as a large one."""
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 20)
+
+
+@pytest.fixture
+def members(transactional_db, sidebar):
     area = require_not_none(Area.objects.first())
     for number in range(20):
         factories.member(f"Alfa {number}", offers=["LED"], municipality_id="LT-25").areas.add(area)
@@ -23,8 +30,8 @@ def members(transactional_db):
 
 
 def test_filters_answer_at_once_and_the_back_button_is_true(page, live_server, members):
-    faults = []
-    page.on("console", lambda message: faults.append(message.text) if message.type == "error" else None)
+    errors = []
+    page.on("console", lambda message: errors.append(message.text) if message.type == "error" else None)
     page.goto(f"{live_server.url}/nariai/")
     count = page.locator(".results-head p")
     expect(count).to_have_text("21 narys")
@@ -48,10 +55,10 @@ def test_filters_answer_at_once_and_the_back_button_is_true(page, live_server, m
     page.go_back()
     expect(count).to_have_text("21 narys")
     expect(page.get_by_label("Mokslo ir studijų institucija")).not_to_be_checked()
-    assert faults == []
+    assert errors == []
 
 
-def test_filters_by_keyboard_keep_their_place_and_the_focus(page, live_server, transactional_db):
+def test_filters_by_keyboard_keep_their_place_and_the_focus(page, live_server, sidebar):
     """There are twelve offers of different frequency, so that some are hidden behind "more choices"."""
     for number in range(21):
         factories.member(offers=[f"žyma {each:02}" for each in range(number % 12, 12)])
@@ -111,6 +118,28 @@ def test_without_scripts(browser, live_server, members):
     expect(page.locator(".results-head p")).to_be_in_viewport()
     expect(page.get_by_role("list", name="Pasirinkti filtrai")).to_contain_text("LED")
     context.close()
+
+
+def test_a_buyer_on_a_phone_finds_members_by_place_and_takes_their_catalogue(person):
+    for number in range(30):
+        place = "LT-15" if number < 3 else "LT-25"
+        factories.member(f"Narys {number:02}", offers=["LED"], certifications=["ISO 9001"], municipality_id=place)
+    page = person(width=360)
+    page.goto("/en/members/")
+    assert len(set(re.findall(r"Narys \d\d", pdf.text(page.pdf())))) == 30
+    page.get_by_text("By place").press("Enter")
+    assert faults(page) == []
+    page.get_by_role("link", name="Kaunas City 3").click()
+    expect(page.locator(".results-head p")).to_have_text("3 members")
+    with page.expect_download() as download:
+        page.get_by_role("link", name="Catalogue (PDF)").click()
+    assert re.findall(r"Narys (\d\d)", pdf.text(download.value.path().read_bytes())) == ["00", "01", "02"]
+    page.get_by_role("link", name="Narys 00").click()
+    certificate = page.get_by_role("link", name="ISO 9001")
+    certificate.wait_for()
+    assert faults(page) == []
+    certificate.click()
+    expect(page.locator(".results-head p")).to_have_text("30 members")
 
 
 @pytest.mark.parametrize("width", [360, 1280])

@@ -134,7 +134,7 @@ def test_the_page_has_the_live_card_the_clusters_introduction_and_a_share_pictur
     Member.objects.update(offers=["turėklai"])
     page = html.fromstring(client.get(post.get_absolute_url()).text)
     text = page.xpath("string(//main)")
-    assert [text.count(words) for words in ("Gamina laiptus.", "turėklai", identity().introduction_lt)] == [1, 1, 1]
+    assert [text.count(words) for words in ("Gamina laiptus.", "Turėklai", identity().introduction_lt)] == [1, 1, 1]
     picture = client.get(urlsplit(page.xpath("//meta[@property='og:image']/@content")[0]).path)
     assert Image.open(BytesIO(picture.content)).convert("RGB").getpixel((200, 150)) == (255, 0, 0)
 

@@ -110,9 +110,9 @@ CHANGES = {
         "Kitur",
     ),
     "a tag": (
-        lambda: Tag.objects.get(name_lt="LED").rename("lempos", "lights"),
+        lambda: Tag.objects.get(name_lt="LED").rename("Lempos", "lights"),
         ["/nariai/", "/nariai/?view=matches", "/nariai/alfa/", "/api/v1/members"],
-        "lempos",
+        "Lempos",
     ),
     "a post": (
         lambda: Post.objects.update(title_lt="Antras pavadinimas"),

@@ -21,16 +21,16 @@ def card_lines(client, url):
 @pytest.mark.parametrize(
     ("changes", "url", "lines"),
     [
-        ({"offers": ["masažai", "pirtys", "vonios"]}, "/nariai/", ["Pasiūla: masažai, pirtys, vonios"]),
-        ({}, "/nariai/", ["Pasiūla: masažai", "Gydykla prie jūros."]),
-        ({"summary_lt": ""}, "/nariai/", ["Pasiūla: masažai", "Turime baseiną."]),
+        ({"offers": ["masažai", "pirtys", "vonios"]}, "/nariai/", ["Pasiūla: Masažai, Pirtys, Vonios"]),
+        ({}, "/nariai/", ["Pasiūla: Masažai", "Gydykla prie jūros."]),
+        ({"summary_lt": ""}, "/nariai/", ["Pasiūla: Masažai", "Turime baseiną."]),
         ({"offers": []}, "/nariai/", ["Gydykla prie jūros."]),
         ({"offers": [], "summary_lt": ""}, "/nariai/", ["Turime baseiną."]),
         ({"offers": [], "summary_lt": ""}, "/nariai/?q=baseinas", ["Aprašymas: Turime baseiną."]),
         ({}, "/nariai/?q=gydykla", ["Gydykla prie jūros."]),
-        ({}, "/nariai/?q=masažai+gydykla", ["Pasiūla: masažai", "Gydykla prie jūros."]),
+        ({}, "/nariai/?q=masažai+gydykla", ["Pasiūla: Masažai", "Gydykla prie jūros."]),
         ({"summary_en": "A seaside spa."}, "/en/members/", ["A seaside spa."]),
-        ({"summary_en": "A seaside spa."}, "/en/members/?offers=masažai", ["Offers: masažai", "A seaside spa."]),
+        ({"summary_en": "A seaside spa."}, "/en/members/?offers=masažai", ["Offers: Masažai", "A seaside spa."]),
     ],
 )
 def test_a_card_says_what_the_member_does_and_whatever_else_the_search_found(client, changes, url, lines):

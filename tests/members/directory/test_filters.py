@@ -19,6 +19,12 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
+def sidebar(monkeypatch):
+    """Let a directory of two members count as a large one."""
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+
+
+@pytest.fixture
 def mixed():
     """Create forty varied members from a fixed random seed."""
     chance = random.Random(5)
@@ -40,7 +46,7 @@ def mixed():
 FACETS = {"municipality": "place", "county": "place"}
 
 
-def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
+def test_each_choice_leads_to_members_and_no_other_does(client, mixed, sidebar):
     """A filter offers exactly the values that would find members if they replaced its current selection."""
     for query in (
         "",
@@ -50,9 +56,11 @@ def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
         "?kind=company&role=founder&seeks=optika",
     ):
         params = QueryDict(query.removeprefix("?"))
-        for each in client.get(f"/nariai/{query}").context["filters"]:
+        filters = client.get(f"/nariai/{query}").context["filters"]
+        assert filters
+        for each in filters:
             offered = {choice.value for choice in each.choices}
-            for value in {*offered, "LED", "optika", "plienas", "LT-25", "LT-57", "company", "institution", "founder"}:
+            for value in {*offered, "LED", "optika", "plienas", "LT-25", "LT-57", "company", "institution"}:
                 instead = params.copy()
                 for name in params:
                     if FACETS.get(name, name) == FACETS.get(each.name, each.name):
@@ -74,6 +82,23 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
         factories.member()
     context = client.get("/nariai/").context
     assert ([each.name for each in context["filters"]], len(context["views"])) == (["municipality"], 1)
+
+
+def test_a_small_directory_links_to_the_places_of_its_list(client, monkeypatch):
+    for code in ("LT-25", "LT-15", "LT-15", None):
+        factories.member(offers=["LED"], municipality_id=code)
+    factories.member(municipality_id="LT-57")
+    page = client.get("/en/members/?offers=LED")
+    assert page.context["places"] == [
+        ("Kaunas City", 2, "/en/members/?municipality=LT-15&offers=LED"),
+        ("Marijampolė", 1, "/en/members/?municipality=LT-25&offers=LED"),
+    ]
+    assert "By place" in page.text
+    # One place leaves no choice, and the map and the sidebar have the places already.
+    for query in ("?municipality=LT-15", "?view=map"):
+        assert "By place" not in client.get(f"/en/members/{query}").text
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+    assert "By place" not in client.get("/en/members/").text
 
 
 def test_the_map_is_offered_from_the_third_municipality(client):
@@ -103,19 +128,19 @@ def choices(client, query: str) -> list[tuple[str, bool]]:
 
 
 def test_an_offer_of_one_member_is_a_filter_only_if_it_is_in_a_group_or_chosen(client, monkeypatch):
-    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
     factories.member(offers=["perukai", "nuoma"], kind="other")
     factories.member(offers=["garsas", "nuoma"])
     Tag.objects.get(name_lt="garsas").place(TagGroup.objects.create(slug="kinas", name_lt="Kinas"), [])
-    assert choices(client, "") == [("nuoma", False), ("garsas", False)]
-    assert choices(client, "?kind=other&offers=perukai") == [("nuoma", False), ("perukai", True)]
     for url in ("/", "/nariai/"):
         assert re.findall(r'class="tag" href="/nariai/\?offers=(\w+)', markup(client.get(url))) == ["nuoma", "garsas"]
+    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+    assert choices(client, "") == [("nuoma", False), ("garsas", False)]
+    assert choices(client, "?kind=other&offers=perukai") == [("nuoma", False), ("perukai", True)]
+    assert "ways-in" not in client.get("/nariai/").text
 
 
 @pytest.mark.parametrize("side", ["offers", "seeks"])
-def test_tags_with_the_same_english_name_are_one_filter_on_english_pages(client, monkeypatch, side):
-    monkeypatch.setattr("members.directory.views.SMALL_DIRECTORY_MAX", 1)
+def test_tags_with_the_same_english_name_are_one_filter_on_english_pages(client, sidebar, side):
     for names in (["lempos"], ["žibintai"], ["lempos", "žibintai"], []):
         factories.member(**{side: names})
     Tag.objects.get(name_lt="lempos").rename("lempos", "lamps")
@@ -126,7 +151,7 @@ def test_tags_with_the_same_english_name_are_one_filter_on_english_pages(client,
         assert client.get(f"/nariai/?{side}={name}").context["count"] == 2
 
 
-def test_a_chosen_tag_stays_among_the_choices_past_the_most_frequent(client):
+def test_a_chosen_tag_stays_among_the_choices_past_the_most_frequent(client, sidebar):
     for number in range(40):
         factories.member(offers=[f"žyma {number:02}", f"žyma {39 - number:02}"])
     assert choices(client, "?offers=žyma+39") == [
@@ -222,7 +247,7 @@ def test_the_map_counts_members_and_leads_to_them(client):
 def test_tags_are_shown_in_the_language_of_the_page(client):
     factories.member("A", offers=["šviestuvai"])
     Tag.objects.get().rename("šviestuvai", "luminaires")
-    assert "luminaires" in client.get("/en/members/").content.decode()
+    assert "Luminaires" in client.get("/en/members/").content.decode()
     found = client.get("/en/members/?offers=Luminaires").context
     assert ([card.member.name for card in found["cards"]], found["chips"][0][0]) == (["A"], "offers: luminaires")
 
@@ -261,9 +286,9 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
 @pytest.mark.parametrize(
     ("path", "shown"),
     [
-        ("/nariai/?q=sviestuvas", "<mark>šviestuvai</mark>, kita"),
-        ("/en/members/?q=luminaire", "<mark>luminaires</mark>, "),
-        ("/en/members/?q=sviestuvai", '<mark>luminaires</mark> (<span lang="lt">šviestuvai</span>)'),
+        ("/nariai/?q=sviestuvas", '<span class="tag"><mark>Šviestuvai</mark><span'),
+        ("/en/members/?q=luminaire", '<span class="tag"><mark>Luminaires</mark><span'),
+        ("/en/members/?q=sviestuvai", '<mark>Luminaires</mark> (<span lang="lt">šviestuvai</span>)'),
         ("/en/members/?q=steel", "Looking for: <mark>steel</mark>"),
         ("/en/members/?q=alfa", "Alfa</mark>"),
     ],
@@ -274,7 +299,7 @@ def test_a_card_tells_by_which_tag_it_was_found_in_the_language_of_the_page(clie
         Tag.objects.get(name_lt=name_lt).rename(name_lt, name_en)
     page = markup(client.get(path))
     assert shown in page
-    assert ("luminaires" in page) == ("/en/" in path)
+    assert ("Luminaires" in page) == ("/en/" in path)
 
 
 def test_what_members_typed_stays_text_in_the_filters_and_on_the_cards(client):

@@ -68,13 +68,14 @@ def test_only_groups_with_members_lead_into_the_directory_and_out_of_an_empty_se
 
 
 def test_within_a_group_its_own_offers_narrow_the_list_down(client, members):
-    for _number in range(SMALL_DIRECTORY_MAX):
-        factories.member()
-    context = client.get(f"/nariai/?group={METAL}").context
-    assert context["offers"] == [
+    assert client.get(f"/nariai/?group={METAL}").context["offers"] == [
         ("CNC frezavimas", f"/nariai/?group={METAL}&offers=CNC+frezavimas"),
         ("mechaninis apdirbimas", f"/nariai/?group={METAL}&offers=mechaninis+apdirbimas"),
     ]
+    for _number in range(SMALL_DIRECTORY_MAX):
+        factories.member()
+    context = client.get(f"/nariai/?group={METAL}").context
+    assert "offers" not in context
     counts = {each.name: dict(each.counts) for each in context["filters"]}
     assert counts["group"] == {METAL: 2, "pavirsiu-apdorojimas": 1}
     assert counts["offers"] == {"CNC frezavimas": 1, "mechaninis apdirbimas": 1}

@@ -118,7 +118,7 @@ def test_contacts_can_be_used_at_once(client):
 def test_offers_come_first_and_lead_to_the_directory_in_their_own_language(client):
     factories.member("Alfa", offers=["kūgiai & rutuliai"], description_lt="Dirbame nuo seno.")
     body = markup(client.get("/en/members/alfa/")).partition("<main")[2]
-    link = '?offers=k%C5%ABgiai%20%26%20rutuliai"><span lang="lt">kūgiai &amp; rutuliai</span></a>'
+    link = '?offers=k%C5%ABgiai%20%26%20rutuliai"><span lang="lt">Kūgiai &amp; rutuliai</span></a>'
     assert body.index("What we offer") < body.index(link) < body.index("Dirbame nuo seno.")
 
 

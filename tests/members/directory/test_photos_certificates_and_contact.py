@@ -82,10 +82,13 @@ def test_each_photograph_is_a_named_link_to_its_full_size_and_only_the_first_loa
     ]
 
 
-def test_certificates_come_between_the_photographs_and_the_description(client):
-    add_photos(factories.member("Alfa", certifications=["ISO 9001"], description_lt="Dirbame nuo seno."), 1)
-    body = markup(client.get("/en/members/alfa/")).partition("<main")[2]
-    assert body.index("Photograph 1") < body.index("ISO 9001") < body.index("Dirbame nuo seno.")
+@pytest.mark.parametrize("name", ["ISO 9001", "ISO/IEC 17025", "LST EN 1090-2:2018+A1", "CE", "Cradle & Cradle®"])
+def test_a_certificate_links_to_the_search_that_finds_its_holders(client, name):
+    factories.member("Alfa", certifications=[name])
+    factories.member("Beta", certifications=["FSC", name])
+    factories.member("Gama", certifications=["ISO 14001"])
+    [search] = re.findall(r'href="(/en/members/\?q=[^"]+)"', client.get("/en/members/alfa/").text)
+    assert [card.member.name for card in client.get(search).context["cards"]] == ["Alfa", "Beta"]
 
 
 def test_the_first_photograph_is_shared_and_is_in_the_linked_data(client, settings):
@@ -106,7 +109,7 @@ def test_the_api_has_the_certificates_and_photographs_of_one_member(client, sett
     assert answer["photos"] == [{"url": settings.SITE_URL + photo.url, "width": 1440, "height": 960, "alt": "A laser"}]
 
 
-def test_the_public_contact_is_only_on_the_page_and_the_private_one_is_nowhere(client):
+def test_the_open_data_has_neither_the_public_contact_nor_the_private_one(client):
     member = factories.member("Alfa", public_contact=ONA, contact_name="Petras Slaptasis")
     data = ["/nariai/export.csv", "/nariai/export.json", "/api/v1/members", "/api/v1/members/alfa", "/nariai/"]
     texts = {path: client.get(path).getvalue().decode() for path in ["/nariai/alfa/", *data]}

@@ -107,10 +107,13 @@ def test_where_nobody_has_all_the_words_those_with_words_of_the_same_roots_are_t
     assert names(client, f"?q={query}") == expected
 
 
-def test_pages_hold_24(client):
-    for number in range(25):
+def test_up_to_60_members_are_one_page_but_the_api_and_longer_lists_have_24(client):
+    for number in range(60):
         factories.member(f"Narys {number:02}")
-    assert (len(names(client, "")), names(client, "?page=2")) == (24, ["Narys 24"])
+    assert len(names(client, "")) == 60
+    assert len(client.get("/api/v1/members").json()["results"]) == 24
+    factories.member("Žiedas", kind="other")
+    assert [len(names(client, query)) for query in ("", "?page=3", "?kind=company")] == [24, 13, 60]
 
 
 def test_anonymous_pages_set_no_cookie(client, three):

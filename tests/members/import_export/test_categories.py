@@ -40,8 +40,7 @@ def test_a_list_of_another_trade_gives_three_filters_and_keeps_its_sentences_on_
     rows = "".join(f"UAB Narys {number};{category};{SENTENCE}\n" for number, category in enumerate(categories))
     press(desk, preview(desk, f"Pavadinimas;Sritis;Paslaugos\n{rows}"))
     page = desk.get("/nariai/?offers=Mokykla")
-    [offers] = page.context["filters"]
-    assert offers.counts == {"Studija": 15, "Nuoma": 10, "Mokykla": 5}
+    assert [label for label, _url in desk.get("/nariai/").context["offers"]] == ["Studija", "Nuoma", "Mokykla"]
     assert page.text.count(SENTENCE) == 5
 
 
