@@ -23,6 +23,7 @@ SUITES = (
     "mail",
     "accounts",
     "exports",
+    "catalogue",
     "desk",
     "questions",
     "statement",

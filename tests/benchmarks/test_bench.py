@@ -26,6 +26,7 @@ from tests.benchmarks import (
     actions,
     backups,
     bench,
+    catalogue,
     desk_visits,
     directory,
     exports,
@@ -77,7 +78,7 @@ def test_a_quick_run_writes_every_figure_and_leaves_nothing_behind(tmp_path, sho
 @pytest.fixture
 def portal(transactional_db, monkeypatch, settings):
     """Make the suites use the test database, with a few extra members, and send emails immediately."""
-    for module in (prepare, desk_visits, logged_in, queries, questions, statement):
+    for module in (prepare, catalogue, desk_visits, logged_in, queries, questions, statement):
         for name in ("copy", "use"):
             monkeypatch.setattr(module, name, lambda *databases: None, raising=False)
     monkeypatch.setattr(django, "setup", lambda: None)
@@ -97,6 +98,7 @@ def portal(transactional_db, monkeypatch, settings):
         (mail_work.main, ["bulk_create", 2]),
         (mail_work.main, ["deliver", 2]),
         (mail_work.main, ["reference", 2]),
+        (catalogue.create_records, [[10]]),
         (desk_visits.main, [["10:1"]]),
         (questions.main, [1, [10]]),
         (statement.main, [10, 1, [10]]),
