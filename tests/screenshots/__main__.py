@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, sync_playwright
 
 from cluster_portal.base.folders import ROOT
 from tests.journeys.hand import Hand
-from tests.screenshots import main_job
+from tests.screenshots import catalogue, main_job
 from tests.screenshots.demo import running_demo, running_trial
 from tests.screenshots.scenes import Coordinator, scenes
 from tests.support.chromium import CHROMIUM, OPTIONS
@@ -54,6 +54,9 @@ def take_pictures(url: str) -> None:
         save(page, "docs/home.png", height=1055)
         Coordinator(page, "en").follow()
         save(page, "docs/desk.png", height=766)
+        page = new_page(browser, url, README_WIDTH)
+        catalogue.show_catalogue(page)
+        save(page, "docs/catalogue.png", catalogue.HEIGHT)
 
         for language in ("en", "lt"):
             page = new_page(browser, url, GUIDE_WIDTH)

@@ -75,6 +75,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     coordinator.press("Continue: review before sending")
     yield "email", 672
 
+    coordinator.follow("Reports", "Catalogue for a fair")
+    yield "catalogue", 340
+
     coordinator.follow("Members", "Fees")
     yield "fees", 732
 

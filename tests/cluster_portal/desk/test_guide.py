@@ -36,7 +36,7 @@ def test_every_bold_label_is_a_text_of_the_interface(language, column):
     labels = {text[:1].upper() + text[1:].partition(" (")[0] for text in texts}
     bold = set(re.findall(r"\*\*(.+?)\*\*", FILES[language].read_text("utf-8"), re.S))
     assert len(bold) > 50
-    assert bold - labels == set()
+    assert bold - labels - set(texts) == set()
 
 
 @pytest.mark.parametrize("language", FILES)
