@@ -179,6 +179,9 @@ def _index_of_groups(members: list[Member], wanted: DirectoryQuery) -> list[dict
     is_other_trade = sum(name in grouped for name in offers) < SHARE_IN_GROUPS * len(offers)
     if wanted.group or is_other_trade or len(index) < GROUPS_NEEDED:
         return []
+    # Otherwise a member whose offers are in no group would seem to do nothing.
+    if others := [position for position, member in enumerate(members) if not grouped.issuperset(member.offers)]:
+        index.append({"name": _("Other"), "members": others})
     return index
 
 

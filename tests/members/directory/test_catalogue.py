@@ -130,6 +130,13 @@ def test_with_a_vocabulary_the_index_has_a_dot_for_each_group_of_a_member(client
     assert "Pontonai Delta 2" in pdf.text(download(client))
 
 
+def test_an_offer_outside_the_groups_has_its_dot_in_a_last_column(client, vocabulary):
+    for name in ("Alfa", "Beta"):
+        factories.member(name, offers=["CNC frezavimas", "miltelinis dažymas", "padėklai"])
+    factories.member("Gama", offers=["pontonai"])
+    assert "Wood and furniture Other Page Alfa • • • 2 Beta • • • 2 Gama • 2" in pdf.text(download(client))
+
+
 def test_a_short_result_has_a_letterhead_and_a_longer_one_a_cover(client, monkeypatch):
     monkeypatch.setattr(content, "COVER_FROM", 3)
     for name in ("Alfa", "Beta", "Gama"):
