@@ -31,7 +31,7 @@ def catalogue_view(request: HttpRequest) -> HttpResponse:
     # Without its unknown filter, an old link would give the catalogue of other members.
     if wanted.errors or not count or (count > PUBLIC_MEMBERS_MAX and not is_staff):
         context = {"wanted": wanted, "count": count, "most": PUBLIC_MEMBERS_MAX}
-        return render(request, "members/no_catalogue.html", context, status=422 if count else 404)
+        return render(request, "members/no_catalogue.html", context, status=422 if count or wanted.errors else 404)
     if not is_staff and not count_and_check_limit("catalogues", client_ip(request), HOURLY_CATALOGUES_PER_CLIENT, HOUR):
         return respond_429(request)
     with CATALOGUES.occupy_slot():

@@ -261,9 +261,10 @@ def test_a_search_that_finds_nobody_has_no_catalogue(client):
     assert (answer.status_code, "No members found" in answer.text) == (404, True)
 
 
-def test_a_link_with_an_unknown_filter_gives_no_catalogue_of_everybody(client):
+@pytest.mark.parametrize("search", ["", "qwxkjh"])
+def test_a_link_with_an_unknown_filter_gives_no_catalogue_of_everybody(client, search):
     factories.member("Alfa")
-    answer = client.get(ENGLISH, {"group": "gone"})
+    answer = client.get(ENGLISH, {"group": "gone", "q": search})
     assert (answer.status_code, "There is no such value: “gone”" in answer.text) == (422, True)
 
 
