@@ -153,7 +153,7 @@ def _member_words(card: Card, offers: list[ShownTag]) -> dict[str, object]:
 
 
 def _pictures_and_links(member: Member, *, with_photograph: bool) -> dict[str, str]:
-    """Return what must reach the layout unchanged. In the member's words, long runs get invisible breaks."""
+    """Return the member's file names and URLs. They are kept apart from its texts, in which long words get breaks."""
     photograph = ""
     if with_photograph and (photos := member.photos.all()):
         photograph = str(photos[0].small or photos[0].file)
