@@ -8,13 +8,18 @@ from typing import NamedTuple
 from django.core.files.base import ContentFile
 from PIL import Image
 
-from cluster_portal.base.uploads.photos import QUALITY, SMALL_SIDE, PhotoFiles, new_photo_name, small_copy_name
-from cluster_portal.base.uploads.reencoding import encode_picture, render_svg_as_png
+from cluster_portal.base.uploads.photos import PhotoFiles, new_photo_name, small_copy_name
+from cluster_portal.base.uploads.reencoding import (
+    LARGE_BYTES,
+    SMALL_BYTES,
+    SMALL_SIDE,
+    encode_webp_within_size,
+    render_svg_as_png,
+)
 
 FOLDER = Path(__file__).parent
-# Larger files, or a higher effort of the WebP encoder (0 to 6), would delay the start of the demo by seconds.
+# Larger files would delay the start of the demo by seconds.
 SIDE = 960
-EFFORT = 2
 
 
 class _Rendering(NamedTuple):
@@ -47,7 +52,7 @@ def _render_svg_to_webp(name: str) -> _Rendering:
     png = render_svg_as_png((FOLDER / f"{name}.svg").read_bytes(), SIDE)
     picture = Image.open(BytesIO(png)).convert("RGB")
     size = picture.size
-    large = encode_picture(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    large = encode_webp_within_size(picture, LARGE_BYTES)
     picture.thumbnail((SMALL_SIDE, SMALL_SIDE))
-    small = encode_picture(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    small = encode_webp_within_size(picture, SMALL_BYTES)
     return _Rendering(large, small, size)

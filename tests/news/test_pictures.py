@@ -3,6 +3,7 @@
 import re
 from datetime import timedelta
 from importlib import import_module
+from unittest.mock import Mock
 
 import pytest
 from django.apps import apps
@@ -215,15 +216,8 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
     assert not Picture.objects.exists()
 
 
-def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
-    redrawn = photos.reencode_in_sandbox
-
-    def busy_for_small_copy(content, bytes_max, side, quality):
-        if side == photos.SMALL_SIDE:
-            raise ValidationError("Užimta", "busy")
-        return redrawn(content, bytes_max, side, quality)
-
-    monkeypatch.setattr(photos, "reencode_in_sandbox", busy_for_small_copy)
+def test_a_portal_that_is_too_busy_for_a_picture_says_so_and_keeps_the_text(desk, monkeypatch):
+    monkeypatch.setattr(photos, "run_reencoding", Mock(side_effect=ValidationError("Užimta", "busy")))
     form = send(desk).context["adminform"].form
     assert (form.errors, form["body_lt"].value()) == ({"picture": ["Užimta"]}, "Tekstas")
     assert desk.post(UPLOAD, {"file": upload(), "description": "Salė"}).json() == {"error": "Užimta"}

@@ -14,8 +14,8 @@ from typing import IO
 from django.core.files.storage import default_storage
 from PIL import Image
 
-from cluster_portal.base.uploads.photos import QUALITY, SMALL_BYTES, SMALL_ENDING
-from cluster_portal.base.uploads.reencoding import FORMATS, encode_webp_within_size
+from cluster_portal.base.uploads.photos import SMALL_ENDING
+from cluster_portal.base.uploads.reencoding import FORMATS, SMALL_BYTES, encode_webp_within_size
 
 # The name of a logo's light copy is that of the logo with this suffix.
 LOGO_SUFFIX = ".webp"
@@ -45,13 +45,13 @@ def _compress_logo(name: str) -> bytes:
     logo = decode_stored_picture(name)
     logo.thumbnail(LOGO_BOX)
     on_white = Image.alpha_composite(Image.new("RGBA", logo.size, "white"), logo)
-    return encode_webp_within_size(on_white, LOGO_BYTES, QUALITY)
+    return encode_webp_within_size(on_white, LOGO_BYTES)
 
 
 @lru_cache(maxsize=512)
 def _compress_photo(name: str) -> bytes:
     """Return the stored small copy of a photograph within the bytes that a new one may have."""
-    return encode_webp_within_size(decode_stored_picture(name), SMALL_BYTES, QUALITY)
+    return encode_webp_within_size(decode_stored_picture(name), SMALL_BYTES)
 
 
 def decode_stored_picture(name: str) -> Image.Image:

@@ -17,18 +17,9 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import require_not_none
-from cluster_portal.base.uploads.pictures import reencode_in_sandbox
-from cluster_portal.base.uploads.reencoding import QUALITY_MIN
+from cluster_portal.base.uploads.pictures import run_reencoding
+from cluster_portal.base.uploads.reencoding import SMALL_SIDE
 
-# A photograph whose longer side has more pixels than this also gets a small copy.
-SMALL_SIDE = 720
-# The longer side of the large file in pixels. It is twice the small copy's, for high-density screens.
-LARGE_SIDE = 2 * SMALL_SIDE
-# The home page shows four small copies, and must stay under 300 KB with them and twelve logos.
-SMALL_BYTES = 40_000
-LARGE_BYTES = 250_000
-# At this WebP quality the compression is not visible. A file gets less only if it would exceed its bytes.
-QUALITY = 82
 SMALL_ENDING = "-small.webp"
 SIZE_IN_NAME = re.compile(r"-(\d+)x(\d+)\.webp\Z")
 
@@ -41,7 +32,7 @@ class PhotoFiles(NamedTuple):
 
 
 def resize_photo(upload: UploadedFile) -> PhotoFiles:
-    """Convert an upload to a WebP file of at most `LARGE_SIDE` pixels, and to a small copy if it needs one.
+    """Convert an upload to a large WebP file, and to a small copy if it needs one.
 
     Raises ValidationError with a message for the user if the file is too large or is not a valid picture, or if the
     portal is too busy to read it.
@@ -52,26 +43,16 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
             code="too_big",
             params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
         )
-    large = reencode_in_sandbox(upload.read(), LARGE_BYTES, LARGE_SIDE, QUALITY)
+    files = run_reencoding(upload.read())
+    # The first eight bytes of a WebP file end with the length of its rest.
+    large_length = 8 + int.from_bytes(files[4:8], "little")
+    large = files[:large_length]
+    small = files[large_length:]
     width, height = get_image_dimensions(ContentFile(large))
     name = new_photo_name(require_not_none(width), require_not_none(height))
-    if max(require_not_none(width), require_not_none(height)) > SMALL_SIDE:
-        small = reencode_in_sandbox(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
+    if small:
         return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy_name(name)))
-    if len(large) > SMALL_BYTES:
-        large = _compress_small_picture(large)
     return PhotoFiles(ContentFile(large, name=name), None)
-
-
-def _compress_small_picture(only_file: bytes) -> bytes:
-    """Return the only file of a small picture, which phones get too, as light as a small copy if it stays sharp.
-
-    It may show text, and there is no large file to read that in. It is therefore never softened.
-    """
-    lightest_sharp = reencode_in_sandbox(only_file, LARGE_BYTES, SMALL_SIDE, QUALITY_MIN)
-    if len(lightest_sharp) > SMALL_BYTES:
-        return lightest_sharp
-    return reencode_in_sandbox(only_file, SMALL_BYTES, SMALL_SIDE, QUALITY)
 
 
 def new_photo_name(width: int, height: int) -> str:

@@ -62,28 +62,24 @@ def is_heic(content: bytes) -> bool:
     return content[4:12] in HEIC
 
 
-def reencode_in_sandbox(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> bytes:
-    """Re-encode an uploaded picture in a restricted subprocess, and return the new file.
+def reencode_in_sandbox(content: bytes, bytes_max: int, side: int = 0) -> bytes:
+    """Return the result of `reencoding.reencode_picture`. Raises ValidationError as `run_reencoding` does."""
+    return run_reencoding(content, side, bytes_max, accepts_svg=bool(side))
 
-    The arguments choose the result:
 
-    - Without `side`, the picture keeps its format, and is scaled down if it would exceed `bytes_max`.
-    - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. SVG drawings are
-      accepted too. An almost white picture is rejected.
-    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square. Its quality is lowered as far
-      as `bytes_max` requires.
+def run_reencoding(content: bytes, *arguments: int, accepts_svg: bool = False) -> bytes:
+    """Run `reencoding.py` on an uploaded picture in a restricted subprocess, and return its output.
 
     Raises ValidationError with a message for the user if the content is not a picture, is damaged or is too large.
     """
     if is_heic(content):
         raise ValidationError(HEIC_PHOTO, code="heic")
     if not is_picture(content):
-        accepts_svg = side and not quality
         if not accepts_svg:
             raise ValidationError(NO_PICTURE, code="kind")
         if not reencoding.is_svg(content):
             raise ValidationError(_("This is not an SVG, PNG, JPEG or WebP picture."), code="kind")
-    result = run_in_sandbox(reencoding.__file__, content, side, bytes_max, quality)
+    result = run_in_sandbox(reencoding.__file__, content, *arguments)
     if result.returncode == reencoding.REFUSED:
         reason, *numbers = result.stdout.decode().split()
         if numbers:

@@ -15,7 +15,8 @@ from lxml import html
 from applications.management.commands import seed_demo
 from applications.models import Application, Prospect, Question, Status
 from applications.workflow import voting
-from cluster_portal.base.uploads.photos import SMALL_BYTES, dimensions_from_name, small_copy_name
+from cluster_portal.base.uploads.photos import dimensions_from_name, small_copy_name
+from cluster_portal.base.uploads.reencoding import SMALL_BYTES
 from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed

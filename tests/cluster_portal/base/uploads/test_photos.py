@@ -3,6 +3,7 @@
 from io import BytesIO
 from random import Random
 from string import ascii_lowercase
+from unittest.mock import Mock
 
 import pytest
 from django.core.files.base import ContentFile
@@ -11,9 +12,17 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image, ImageDraw, ImageFont, ImageStat
 
 from cluster_portal.base.templatetags.photos import light
+from cluster_portal.base.uploads import pictures
 from cluster_portal.base.uploads.light_copies import LOGO_BYTES
-from cluster_portal.base.uploads.photos import LARGE_BYTES, QUALITY, SMALL_BYTES, resize_photo
-from cluster_portal.base.uploads.reencoding import encode_picture, encode_webp_within_size
+from cluster_portal.base.uploads.photos import resize_photo
+from cluster_portal.base.uploads.reencoding import (
+    LARGE_BYTES,
+    QUALITY,
+    SMALL_BYTES,
+    WEBP_METHOD,
+    encode_picture,
+    encode_webp_within_size,
+)
 from members.organisation.logo import resize_to_png
 from tests.support import photographs
 
@@ -24,6 +33,14 @@ def test_both_files_of_a_detailed_photograph_keep_their_pixels_within_their_byte
     assert (Image.open(large).size, Image.open(small).size) == ((1440, 1080), (720, 540))
     assert LARGE_BYTES / 2 < large.size <= LARGE_BYTES
     assert SMALL_BYTES / 2 < small.size <= SMALL_BYTES
+
+
+@pytest.mark.parametrize("size", [(1600, 1200), (720, 540)])
+def test_a_photograph_needs_one_subprocess(monkeypatch, size):
+    spy = Mock(wraps=pictures.run_in_sandbox)
+    monkeypatch.setattr(pictures, "run_in_sandbox", spy)
+    resize_photo(photographs.photograph(size=size))
+    assert spy.call_count == 1
 
 
 def test_a_photograph_without_a_small_copy_is_as_light_as_one():
@@ -44,9 +61,10 @@ def test_the_only_file_of_a_small_picture_of_text_is_not_blurred():
 
 def test_a_light_picture_keeps_its_quality_and_even_pure_noise_is_made_to_fit():
     plain = Image.linear_gradient("L")
-    assert encode_webp_within_size(plain, SMALL_BYTES, QUALITY) == encode_picture(plain, "WEBP", quality=QUALITY)
+    best = encode_picture(plain, "WEBP", quality=QUALITY, method=WEBP_METHOD)
+    assert encode_webp_within_size(plain, SMALL_BYTES) == best
     noise = Image.frombytes("RGB", (360, 360), Random(0).randbytes(360 * 360 * 3))
-    assert len(encode_webp_within_size(noise, SMALL_BYTES // 4, QUALITY)) <= SMALL_BYTES // 4
+    assert len(encode_webp_within_size(noise, SMALL_BYTES // 4)) <= SMALL_BYTES // 4
 
 
 def test_a_heavy_small_copy_of_an_earlier_release_is_served_within_the_bytes_of_a_new_one(client):

@@ -184,13 +184,13 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
         assert Image.open(io.BytesIO(pictures.reencode_in_sandbox(content, MEGABYTE, side))).size == size
 
 
-@pytest.mark.parametrize(("quality", "converted"), [(82, (100, 50)), (0, (600, 300))], ids=["photograph", "logo"])
-def test_only_a_photograph_is_shrunk_before_its_colours_are_converted(monkeypatch, quality, converted):
+def test_only_a_photograph_is_shrunk_before_its_colours_are_converted(monkeypatch):
     spy = Mock(wraps=reencoding._to_srgb_without_metadata)
     monkeypatch.setattr(reencoding, "_to_srgb_without_metadata", spy)
-    result = reencode_picture(encoded(Image.new("RGB", (600, 300), "green"), "JPEG"), 100, MEGABYTE, quality)
-    assert spy.call_args.args[0].size == converted
-    assert Image.open(io.BytesIO(result)).size == (100, 50)
+    content = encoded(Image.new("RGB", (2000, 100), "green"), "JPEG")
+    reencoding.encode_photograph(content)
+    reencode_picture(content, 100, MEGABYTE)
+    assert [call.args[0].size for call in spy.call_args_list] == [(1440, 72), (2000, 100)]
 
 
 def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
