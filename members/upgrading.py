@@ -62,7 +62,7 @@ def _label_unsent_email(mail: OutgoingMail) -> None:
         if mail.confidential:
             role = "voter" if Member.objects.filter(pk=named[1], is_founder=True).exists() else "owner"
         wanted = [f"{role}:{named[1]}"]
-    assign_roles([mail], wanted)
+    assign_roles([(mail, wanted)])
     # Earlier releases recalled an email when a role was taken away, but not when access to the desk expired.
     expired = User.objects.filter(email=mail.to, is_staff=True, desk_until__lt=timezone.localdate())
     if wanted_roles(mail) and not mail.roles and expired.exists():

@@ -47,12 +47,12 @@ def validate_roles(wanted: WantedRoles) -> None:
             raise ValueError(f"{role!r} is no role. The roles are: {', '.join(sorted(KNOWN))}.")
 
 
-def assign_roles(mails: Collection[OutgoingMail], wanted: WantedRoles | None = None) -> None:
-    """Give each email those of the wanted roles that its recipient holds, without saving it.
+def assign_roles(mails: Iterable[tuple[OutgoingMail, WantedRoles | None]]) -> None:
+    """Give each email those of its wanted roles that its recipient holds, without saving it.
 
     A recipient who holds none of them, such as a guest or an applicant, was chosen for a reason that is no role.
     """
-    wanted_by_email = [(mail, wanted_roles(mail, wanted)) for mail in mails]
+    wanted_by_email = [(mail, wanted_roles(mail, wanted)) for mail, wanted in mails]
     held = roles_by_address(mail.to for mail, roles in wanted_by_email if roles)
     for mail, roles in wanted_by_email:
         mail.roles = sorted(role for role in held[mail.to.lower()] if _is_among(role, roles))

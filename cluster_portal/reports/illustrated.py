@@ -12,10 +12,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from django.core.files.storage import default_storage
-from django.utils import timezone, translation
+from django.utils import timezone
 
 from cluster_portal.base.concurrency import Busy
-from cluster_portal.identity.current import identity
 from cluster_portal.reports import typesetting
 from cluster_portal.reports.documents import LAYOUTS, layout_data
 from cluster_portal.reports.glyphs import FONTS, SANS_FONTS
@@ -31,7 +30,6 @@ def render_illustrated_pdf(
 
     `pictures` has the names of stored pictures. Under these names, the layout's input `pictures` has the files to show.
     """
-    words = {**words, "cluster": identity().name, "language": translation.get_language()}
     job = Job(
         layout=str(LAYOUTS / layout),
         data=layout_data(words, **others),

@@ -1,6 +1,6 @@
 """The PDF of payment notices. It is drawn from the stored notices whenever it is needed."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from csp.decorators import csp_exempt
@@ -17,23 +17,23 @@ from cluster_portal.identity.current import identity
 from cluster_portal.identity.issuer import describe_issuer
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.outbox import AttachedFile
-from cluster_portal.reports.documents import compile_typst_pdf
+from cluster_portal.reports.documents import prepare_typst_pdf
 from members.models import PaymentNotice
 
 LAYOUT = Path(settings.BASE_DIR, "templates", "members", "fees", "notice.typ")
 
 
 def render_notices_pdf(notices: Sequence[PaymentNotice], language: str) -> AttachedFile:
-    """Return a PDF with a page for each of these notices of one member."""
+    return prepare_notices_pdf(notices, language)()
+
+
+def prepare_notices_pdf(notices: Sequence[PaymentNotice], language: str) -> Callable[[], AttachedFile]:
+    """Return a function that typesets a PDF with a page for each of these notices of one member, in any thread."""
     with translation.override(language):
-        cluster = identity()
-        words = {
-            "language": language,
-            "cluster": cluster.name,
-            "pages": [_notice_page_context(notice) for notice in notices],
-        }
-        content = compile_typst_pdf(LAYOUT, words, notices[-1].issued_at)
-    return AttachedFile(f"{notices[0].number}.pdf", content)
+        pages = [_notice_page_context(notice) for notice in notices]
+        typeset = prepare_typst_pdf(LAYOUT, {"pages": pages}, notices[-1].issued_at)
+    name = f"{notices[0].number}.pdf"
+    return lambda: AttachedFile(name, typeset())
 
 
 def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponseBase:

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -13,8 +14,7 @@ from django.utils.translation import ngettext
 
 from cluster_portal.base.money import euros
 from cluster_portal.desk.steps import Preview
-from cluster_portal.identity.current import caching_identity
-from cluster_portal.mail.outbox import Letter, MailPreview
+from cluster_portal.mail.outbox import AttachedFile, Letter, MailPreview, batching_emails
 from members.fees import ledger
 from members.fees.account import load_member_account
 from members.fees.collectable import collectable_fees, fees_on_hold, fees_with_old_account
@@ -22,6 +22,7 @@ from members.fees.issuing import draft_notices, last_day_to_pay, reissue_notice_
 from members.fees.mail.emails import email_nothing_left_to_pay, email_notices
 from members.fees.mail.lookups import notice_known_to_member
 from members.fees.mail.recipients import Payer, payer_of, payers_by_member
+from members.fees.notice_pdf import prepare_notices_pdf
 from members.models import Fee, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
 
@@ -132,10 +133,6 @@ def resend_notice(fee: Fee, by: User) -> SentNotices:
     return _email_notices_to_members([reissue_notice_if_outdated(fee.pk, by)])
 
 
-def notify_of_new_amount(fee: Fee, by: User) -> SentNotices:
-    return notify_of_new_amounts(fee.member, [fee], by)
-
-
 @transaction.atomic
 def notify_of_new_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotices:
     """Tell the member of the new amounts of those fees that have had a notice.
@@ -152,7 +149,7 @@ def notify_of_new_amounts(member: Member, fees: Sequence[Fee], by: User) -> Sent
 
 
 def preview_amount_change(fee: Fee, amount: Decimal) -> Preview:
-    """Describe what `notify_of_new_amount` will do once the fee has this amount, and name the email's recipients."""
+    """Describe what `notify_of_new_amounts` will do once the fee has this amount, and name the email's recipients."""
     if fee.notice is None:
         return Preview([_("No notice has been sent for this fee, so the member gets no email.")])
     left = amount - ledger.amount_paid_if_fee_changed(fee, amount)
@@ -194,7 +191,7 @@ def _sendable_fees_in_notice_order(fees: Sequence[Fee]) -> FeeQuerySet:
 def render_notice_emails(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]:
     """Render the email with these notices, without queuing it."""
     preview = MailPreview()
-    email_notices(payer, notices, put=preview)
+    email_notices(payer, notices, pdfs={}, put=preview)
     return preview.letters
 
 
@@ -212,10 +209,13 @@ def _email_notices_to_members(notices: list[PaymentNotice]) -> SentNotices:
     by_payer = defaultdict(list)
     for notice in notices:
         by_payer[notice.fee.member_id].append(notice)
-    unreached = []
-    with caching_identity():
-        for member_pk, payer in payers_by_member(by_payer.keys()).items():
-            email_notices(payer, by_payer[member_pk])
-            if not payer.recipients:
-                unreached.append(payer.member)
-    return SentNotices(notices, unreached)
+    payers = payers_by_member(by_payer.keys())
+    # The PDFs take half of the time, and Typst lets other threads run while it typesets.
+    with batching_emails(), ThreadPoolExecutor(2) as threads:
+        pdfs: dict[int, dict[str, Future[AttachedFile]]] = defaultdict(dict)
+        for pk, payer in payers.items():
+            for language in {recipient.language for recipient in payer.recipients}:
+                pdfs[pk][language] = threads.submit(prepare_notices_pdf(by_payer[pk], language))
+        for pk, payer in payers.items():
+            email_notices(payer, by_payer[pk], pdfs[pk])
+    return SentNotices(notices, [payer.member for payer in payers.values() if not payer.recipients])

@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
-from cluster_portal.identity.current import caching_identity
+from cluster_portal.mail.outbox import batching_emails
 from members.fees.collectable import fees_with_old_account, sent_fees_and_debts
 from members.fees.ledger import lock_ledger
 from members.fees.mail.emails import email_reminder
@@ -110,7 +110,7 @@ def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
     reminded = [debtor for debtor in late if debtor.can_be_reminded]
     fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]
     Fee.objects.filter(pk__in=fee_pks).update(reminded_at=timezone.now())
-    with caching_identity():
+    with batching_emails():
         for debtor in reminded:
             email_reminder(debtor.payer, debtor.fees, account)
     return reminded

@@ -140,7 +140,7 @@ def _queue_mailing(
     `options` replace arguments of `queue_mails`.
     """
     addressees = addressees_of(mailing)
-    wordings = valid_wording_by_language(KINDS[addressees.template], {person.language for person in to})
+    wordings = valid_wording_by_language(KINDS[addressees.template])
     put(
         recipients=to,
         template=addressees.template,

@@ -18,6 +18,7 @@ from cluster_portal.mail.outbox import (
     Letter,
     MailPreview,
     Recipient,
+    batching_emails,
     deactivated_account_addresses,
     deduplicate_recipients,
 )
@@ -179,10 +180,11 @@ def send_invitations(contacts: Iterable[Contact], by: User, *, message: str = ""
     """
     if not (works_on(by, DeskArea.MEMBERS) and keeps_rights(by)):
         raise PermissionDenied
-    for contact in contacts:
-        invitation = save_invitation(contact, by)
-        token = make_invitation_token(invitation)
-        email_contact_invitation(invitation, contact.recipient, token, message=message, year=year)
+    with batching_emails():
+        for contact in contacts:
+            invitation = save_invitation(contact, by)
+            token = make_invitation_token(invitation)
+            email_contact_invitation(invitation, contact.recipient, token, message=message, year=year)
 
 
 def save_invitation(contact: Contact, by: User) -> MemberInvitation:

@@ -7,7 +7,6 @@ import re
 from collections.abc import Callable
 from uuid import uuid4
 
-from django.conf import settings
 from django.db.models.functions import Lower
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -120,7 +119,7 @@ def _mailing_fields(post: Post) -> dict[str, str]:
     kind = KINDS[NEWS_POST]
     context = {"post": post, "link": post.emailed_link}
     fields = {}
-    for language, words in valid_wording_by_language(kind, dict(settings.LANGUAGES)).items():
+    for language, words in valid_wording_by_language(kind).items():
         if not getattr(post, f"title_{language}"):
             continue
         values = {}
@@ -138,7 +137,7 @@ def send_test(post: Post, person: User) -> None:
     template = NEWS_POST
     if post.kind.is_inviting:
         template = post.kind.invitation_template
-    for language, words in valid_wording_by_language(KINDS[template], dict(settings.LANGUAGES)).items():
+    for language, words in valid_wording_by_language(KINDS[template]).items():
         with translation.override(language):
             subject = _("Test: %(subject)s") % {"subject": words.subject}
         preview = lazy_url("admin:news_post_look", post.pk, language)

@@ -29,7 +29,7 @@ def _change_amount_and_notify(fee: Fee, amount: Decimal, by: User) -> str:
     if not fee.amount and fee.member.status != Member.Status.FORMER:
         unmark_fee_as_dropped(fee)
     ledger.change_amount(fee, amount)
-    sent = notices.notify_of_new_amount(fee, by)
+    sent = notices.notify_of_new_amounts(fee.member, [fee], by)
     if amount:
         message = _("%(fee)s: the amount is now %(amount)s.") % {"fee": fee, "amount": euros(amount)}
     else:

@@ -1,6 +1,7 @@
 """The emails about fees. Each function queues one for a member, or only renders it if `put` is a `MailPreview`."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import Future
 from datetime import date
 from decimal import Decimal
 from functools import partial
@@ -11,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import euros
 from cluster_portal.mail.models import REMINDER
-from cluster_portal.mail.outbox import queue_mails
+from cluster_portal.mail.outbox import AttachedFile, queue_mails
 from members.fees.mail.facts import facts_of_email
 from members.fees.mail.lookups import (
     NOTHING_LEFT,
@@ -22,14 +23,16 @@ from members.fees.mail.lookups import (
     notice_known_to_member,
 )
 from members.fees.mail.recipients import Payer
-from members.fees.notice_pdf import render_notices_pdf, replacement_note
+from members.fees.notice_pdf import replacement_note
 from members.models import Fee, FeeSettings, PaymentNotice
 
 Put = Callable[..., None]
 
 
-def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = queue_mails) -> None:
-    """Email a member these notices, with their PDF. They must all name the same account."""
+def email_notices(
+    payer: Payer, notices: Sequence[PaymentNotice], pdfs: Mapping[str, Future[AttachedFile]], put: Put = queue_mails
+) -> None:
+    """Email a member these notices, with their PDF in each recipient's language. They must name the same account."""
     first_day = min(notice.due_on for notice in notices)
     context = {
         "numbers": ", ".join(notice.number for notice in notices),
@@ -41,7 +44,7 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
         "day": first_day,
     }
     fees = [notice.fee for notice in notices]
-    _queue_fee_email(NOTICE, payer, fees, notices[0], context, put=put, attach=partial(render_notices_pdf, notices))
+    _queue_fee_email(NOTICE, payer, fees, notices[0], context, put=put, attach=lambda language: pdfs[language].result())
 
 
 def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:

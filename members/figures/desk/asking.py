@@ -15,7 +15,14 @@ from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import BadAddress
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
+from cluster_portal.mail.outbox import (
+    Letter,
+    MailPreview,
+    Recipient,
+    batching_emails,
+    deduplicate_recipients,
+    queue_mails,
+)
 from members.figures.years import figures_by_member, table_url
 from members.models import Member, Representative, User, YearlyFigures
 from members.people.contact_persons import (
@@ -220,15 +227,18 @@ class AskForFigures(Step[Identity]):
 
     def take(self, by: User) -> str:
         """Queue the emails, and open the form to the members that could not be emailed as well."""
-        now = timezone.now()
-        for figures, recipients in self.missing_figures.to_email:
-            _queue_request_or_reminder(figures, recipients)
-            figures.asked_at = now
-            figures.save()
+        asked = self._figures_of_invited()
+        with batching_emails():
+            for figures, recipients in self.missing_figures.to_email:
+                _queue_request_or_reminder(figures, recipients)
+                asked.append(figures)
         send_invitations(self.missing_figures.contacts.invitable, by, year=self.year)
-        for figures in self._figures_of_invited():
+        now = timezone.now()
+        for figures in asked:
             figures.asked_at = now
-            figures.save()
+        YearlyFigures.objects.bulk_create(
+            asked, update_conflicts=True, unique_fields=["member", "year"], update_fields=["asked_at"]
+        )
         # The coordinator may reach these members in another way, and they must then find the request.
         unreached = [*self.missing_figures.without_representative, *self.missing_figures.refusing_emails]
         YearlyFigures.objects.bulk_create(figures for figures in unreached if figures.pk is None)

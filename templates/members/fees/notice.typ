@@ -10,6 +10,8 @@
 #set document(title: data.pages.map(notice => notice.title).join(", "), author: data.cluster)
 #set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(paper: "a4", margin: (x: 24mm, y: 22mm))
+// Each page asks only for its own amount, so the accountant must see that another follows.
+#set page(numbering: "1 / 1") if data.pages.len() > 1
 #show heading.where(level: 1): it => block(above: 18mm, below: 11pt, text(size: 22pt, weight: 600, it.body))
 #show heading.where(level: 2): it => block(below: 14pt, text(size: 13pt, weight: 600, fill: primary, it.body))
 

@@ -45,7 +45,7 @@ def send_notices():
 
 def change_amount(amount):
     ledger.change_amount(fee(), Decimal(amount))
-    notices.notify_of_new_amount(fee(), fees.staff_member())
+    notices.notify_of_new_amounts(fee().member, [fee()], fees.staff_member())
 
 
 def undo_payment():

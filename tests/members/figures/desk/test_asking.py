@@ -3,7 +3,9 @@
 from datetime import timedelta
 
 import pytest
+from django.db import connection
 from django.db.models import F
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
@@ -66,6 +68,22 @@ def test_later_the_step_reminds_only_those_who_have_not_answered(client, coordin
     YearlyFigures.objects.filter(member__name="atsako").update(answered_at=F("asked_at"))
     client.post(ASK, inputs(page))
     assert emails() == [("figures_asked", "naujas@example.org"), ("figures_reminder", "tyli@example.org")]
+    asked_today = YearlyFigures.objects.filter(asked_at__date=timezone.localdate())
+    assert sorted(asked_today.values_list("member__name", flat=True)) == ["naujas", "tyli"]
+    assert YearlyFiguresEvent.objects.filter(pgh_label="asked", member__name="tyli").count() == 2
+
+
+def test_more_members_need_no_more_queries_and_each_email_has_its_own_role(desk):
+    counts = []
+    for size in (1, 5):
+        owners = [representative(member()) for _ in range(size)]
+        typed = inputs(desk.get(ASK))
+        with CaptureQueriesContext(connection) as queries:
+            desk.post(ASK, typed)
+        counts.append(len(queries))
+    assert counts[1] <= counts[0]
+    for owner in owners:
+        assert OutgoingMail.objects.get(to=owner.email).roles == [f"owner:{owner.representations.get().member_id}"]
 
 
 def test_a_person_who_represents_two_members_is_asked_for_each(client, coordinator):
