@@ -32,7 +32,7 @@ from cluster_portal.mail import expiry, outages
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim_next_email, due_emails, mark_abandoned_as_uncertain, retry_on_disconnect
 from cluster_portal.mail.files import EncodedFiles, UnreadableFile
-from cluster_portal.mail.models import LETTER, BadAddress, Content, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.models import LETTER, TEST, BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outages import backoff_delay
 from cluster_portal.mail.outbox import deactivated_account_addresses
 from cluster_portal.mail.refusals import RefusalScope
@@ -299,6 +299,9 @@ class DeliveryRun:
         self.sent += 1
         if not self.last_was_sent:
             _end_outage()
+        # Staff send the desk's test email once they have mended the cause.
+        if mail.topic == TEST:
+            retry_on_disconnect(lambda _is_retry: outages.end_pauses())
         address = mail.to.lower()
         if address in self.bad_addresses:
             retry_on_disconnect(lambda _is_retry: BadAddress.objects.filter(address=address).delete())

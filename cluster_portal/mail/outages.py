@@ -129,3 +129,10 @@ def end_outage() -> None:
         distant = tried.filter(due_at__gt=Now() + LONGEST_OUTAGE_PAUSE)
         unlocked = distant.select_for_update(skip_locked=True).values("pk")
         OutgoingMail.objects.filter(pk__in=unlocked).update(due_at=Now() + FIRST_RETRY)
+
+
+@transaction.atomic
+def end_pauses() -> None:
+    """Make every email due that waits because of the server's reply, whatever that was."""
+    waiting = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED, due_at__gt=Now()).exclude(error="")
+    OutgoingMail.objects.filter(pk__in=waiting.select_for_update(skip_locked=True).values("pk")).update(due_at=Now())

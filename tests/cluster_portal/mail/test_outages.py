@@ -90,6 +90,19 @@ def test_after_more_than_a_week_one_accepted_email_brings_out_the_rest(sink, set
     assert [b"Laba diena" in content for _to, content in sink.received] == [True] * (count + 1)
 
 
+@pytest.mark.parametrize("stage", ["at_sender", "at_data"])
+@pytest.mark.parametrize("answer", [LIMIT, UNKNOWN, "421 4.3.2 Not now"])
+@pytest.mark.parametrize("runs", [1, 5])
+def test_the_waiting_emails_follow_a_test_email_at_once(sink, desk, stage, answer, runs):
+    batch(5)
+    scheduled = queued("rytoj@example.org", due_at=timezone.now() + timedelta(hours=1))
+    setattr(sink, stage, answer)
+    run(runs)
+    setattr(sink, stage, "250 OK")
+    desk.post("/admin/mail/outgoingmail/test/")
+    assert (delivery.deliver_due(), state(scheduled)) == (6, ("queued", 0))
+
+
 @pytest.mark.parametrize("rate", [0, 1])
 def test_an_outage_that_begins_in_the_middle_of_a_batch_is_shown(sink, settings, rate):
     settings.MAIL_RATE = rate
