@@ -7,7 +7,6 @@ number of them. This keeps the session table small, which matters because `end_s
 """
 
 import time
-from collections.abc import Callable
 from typing import Any
 
 from allauth.account.internal.stagekit import LOGIN_SESSION_KEY
@@ -25,6 +24,7 @@ from django.http.response import HttpResponseBase
 from django.utils.deprecation import MiddlewareMixin
 
 from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit
+from cluster_portal.base.required import require_not_none
 
 STAFF_IDLE_SECONDS = 12 * 3600
 ANONYMOUS_SECONDS = 3600
@@ -34,6 +34,8 @@ ANONYMOUS_SESSIONS_PER_CLIENT = 1000
 ENDS_WITH_BROWSER = "ends with browser"
 # The time of last use is updated only this often, so that not every page view writes the session.
 LAST_USE_UPDATE_SECONDS = 600
+# A page loads many of these, so they are served without a query for the session. A private picture has a random name.
+URLS_OF_ASSETS = {"colours", "mark", "icon", "media"}
 
 
 @receiver(user_logged_in)
@@ -50,16 +52,16 @@ def _record_login_and_set_expiry(request: HttpRequest, **_context: Any) -> None:
 class SessionEndMiddleware(MiddlewareMixin):
     """Log out users whose session has expired, and limit anonymous sessions.
 
-    After the log-out, `LogInMiddleware` asks for a log-in as usual and preserves form input. Only views that require a
-    log-in are checked, so that public pages and files can be served without a query.
+    After the log-out, `LogInMiddleware` asks for a log-in as usual and preserves form input.
     """
 
-    def process_view(self, request: HttpRequest, view: Callable[..., HttpResponseBase], *_arguments: Any) -> None:
+    def process_view(self, request: HttpRequest, *_arguments: Any) -> None:
         """Log the user out if the session is too old or, for staff, has been idle for too long.
 
-        Otherwise update a staff session's time of last use. Views that need no log-in are not checked.
+        Otherwise update a staff session's time of last use.
         """
-        if not getattr(view, "login_required", True) or not request.user.is_authenticated:
+        is_asset = require_not_none(request.resolver_match).view_name in URLS_OF_ASSETS
+        if is_asset or not request.session.session_key or not request.user.is_authenticated:
             return
         now = time.time()
         session = request.session

@@ -1,6 +1,7 @@
 """Tests of session expiry, listing and remote log-out, and of showing, expiring and erasing the log-in history."""
 
 import logging
+import re
 from datetime import timedelta
 
 import pytest
@@ -14,12 +15,14 @@ from django.utils import timezone
 from cluster_portal.base.requests import sessions
 from cluster_portal.base.requests.logs import ShortRefusals
 from cluster_portal.identity.colours import VERSION
+from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn
 from members.privacy.erasure import anonymise
 from members.retention import RULES
 from members.tasks import forget_log_ins, forget_sessions
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.news.posts import make_post
 
 pytestmark = pytest.mark.django_db
 DAY = 86400
@@ -63,7 +66,30 @@ def test_a_session_of_the_desk_ends_after_half_a_day_without_use(coordinator, ap
     assert is_in(browser)
 
 
-def test_what_needs_no_log_in_asks_nothing_of_the_database_for_who_has_one(coordinator, django_assert_num_queries):
+@pytest.mark.parametrize("expiry", [{"used": 13 * 3600}, {"began": 15 * DAY}], ids=["idle", "old"])
+def test_an_ended_session_opens_no_post_for_members(coordinator, expiry):
+    post = make_post("nariams", members_only=True)
+    browser = logged_in(coordinator)
+    assert is_in(browser, post.get_absolute_url())
+    age(browser, **expiry)
+    assert not is_in(browser, post.get_absolute_url())
+    assert not Session.objects.exists()
+
+
+def test_an_ended_session_does_not_spoil_a_link_to_reset_the_password(coordinator):
+    browser = logged_in(coordinator)
+    age(browser, used=13 * 3600)
+    Client().post(reverse("account_reset_password"), {"email": coordinator.email})
+    link = re.search(r"/paskyra/\S*/key/\S+", OutgoingMail.objects.latest("pk").content.text)[0]
+    form = browser.get(link)["Location"]
+    browser.get(form)
+    password = "visai-naujas-slaptas-zodis"
+    browser.post(form, {"password1": password, "password2": password})
+    coordinator.refresh_from_db()
+    assert coordinator.check_password(password)
+
+
+def test_a_style_sheet_asks_nothing_of_the_database_about_the_session(coordinator, django_assert_num_queries):
     browser = logged_in(coordinator)
     with django_assert_num_queries(0):
         assert browser.get(reverse("colours", args=[VERSION, "14532d", "e6a117"])).status_code == 200
