@@ -56,7 +56,11 @@ class EnteredByMistake(TouchesFees):
             reason = obstacle(member)
             if reason:
                 return reason
-        return register_corrections.why_payments_block_removal(member)
+        return ""
+
+    def obstacles(self) -> list[str]:
+        found = super().obstacles() or self.describe_hidden_fees(self.record)
+        return found or register_corrections.describe_blocking_payments(self.record)
 
     def preview(self) -> Preview:
         member = self.record
@@ -79,8 +83,7 @@ class EnteredByMistake(TouchesFees):
         sentences += access.describe_access_loss(access.access_loss_for_membership(member, leaves=True))
         for effects in EFFECTS:
             sentences += effects(member)
-        if self.shows_fees:
-            sentences += register_corrections.describe_waiving(member)
+        sentences += register_corrections.describe_waiving(member)
         sentences.append(str(NOT_TOLD))
         sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
         return Preview(sentences)

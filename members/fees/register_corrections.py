@@ -10,20 +10,20 @@ from members.fees import ledger
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
 
-def why_payments_block_removal(member: Member) -> str:
-    """Return why payments prevent removing the member as a mistake, or an empty string. It names no amount.
+def describe_blocking_payments(member: Member) -> list[str]:
+    """Return why payments prevent removing the member as a mistake, if they do.
 
     A payment that was itself undone as a mistake is no obstacle. Money that came and was returned is one, because the
     accountant's records must go on showing it.
     """
     payments = Payment.objects.without_cancelled_refunds().filter(fee__member=member)
     if payments.exclude(cause=Payment.Cause.RETURNED).aggregate(received=Sum("amount"))["received"]:
-        return _("It has made payments, so it is no mistake. If it has left, end its membership instead.")
-    return ""
+        return [_("It has made payments, so it is no mistake. If it has left, end its membership instead.")]
+    return []
 
 
 def describe_waiving(member: Member) -> list[str]:
-    """Say which fees are waived if the member is removed as a mistake. Show this only to staff who see fees."""
+    """Say which fees are waived if the member is removed as a mistake."""
     message = _("This is waived without an email: %(fee)s, %(amount)s.")
     fees = Fee.objects.filter(member=member, amount__gt=0)
     return [message % {"fee": fee.title, "amount": euros(fee.amount)} for fee in fees]
@@ -97,7 +97,7 @@ def left_before_other_joined(earlier: Member, later: Member) -> bool:
 
 
 def describe_merge(kept: Member, other: Member) -> list[str]:
-    """Say what a merge does to the fees of the two records. Show this only to staff who see fees."""
+    """Say what a merge does to the fees of the two records."""
     sentences = []
     if Fee.objects.filter(member=other).exists():
         sentences.append(_("Its fees move to the remaining member, with their notices and payments."))

@@ -1,19 +1,12 @@
 """The membership steps: changing founder or coordinator status, suspending, ending and readmitting."""
 
-from cluster_portal.desk.steps import StepRefused
 from members.desk.steps.base import MemberStep
 from members.desk.steps.departures import end_due_memberships
 from members.desk.steps.founders import AppointCoordinator, EndCoordination, MakeFounder, RevokeFounderStatus
 from members.desk.steps.status import EndOfMembership, EndOfSuspension, Readmission, Suspension
 from members.models import Member
 
-__all__ = [
-    "STEPS",
-    "MemberStep",
-    "StepRefused",
-    "available_membership_steps",
-    "end_due_memberships",
-]
+__all__ = ["STEPS", "MemberStep", "available_membership_steps", "end_due_memberships"]
 
 # The steps by kind, in the order of their buttons. The kind is also part of the step's URL.
 STEPS: dict[str, type[MemberStep]] = {

@@ -39,12 +39,11 @@ def status_of(fee) -> str:
     return Member.with_mistakes.get(pk=fee.member_id).status
 
 
-def test_a_mistake_has_its_fees_waived_and_its_queued_notices_recalled(desk, colleague, fee, coordinator):
+def test_a_mistake_has_its_fees_waived_and_its_queued_notices_recalled(desk, fee, coordinator):
     notices.send_notices([fee], coordinator)
     Billing.objects.create(member=fee.member, email="buhalterija@example.org")
     assert "600\N{NO-BREAK SPACE}€" in desk.get(mistake_url(fee)).text
-    assert "€" not in colleague.get(mistake_url(fee)).text
-    colleague.post(mistake_url(fee), REASON)
+    desk.post(mistake_url(fee), REASON)
     fee.refresh_from_db()
     assert (status_of(fee), fee.amount) == ("mistake", 0)
     check_unsent_emails()
@@ -52,12 +51,32 @@ def test_a_mistake_has_its_fees_waived_and_its_queued_notices_recalled(desk, col
     assert not Billing.objects.exists()
 
 
+@pytest.mark.parametrize("is_paid", [True, False])
+def test_staff_who_see_no_fees_waive_none_and_learn_of_no_payment(desk, colleague, fee, is_paid):
+    kept = fees.fee().member
+    if is_paid:
+        fees.payment(fee)
+    merging = merge_url(kept, fee.member)
+    for url, typed in ((mistake_url(fee), REASON), (merging, filled_in(desk.get(merging), "seen"))):
+        page = colleague.post(url, typed)
+        [obstacle] = page.context["obstacles"]
+        assert "tik darbuotojai, dirbantys ir srityje „Nario mokesčiai“" in obstacle
+        assert "€" not in page.text
+    assert (status_of(fee), [fee.amount for fee in Fee.objects.all()]) == ("active", [600, 600])
+
+
+def test_staff_who_see_no_fees_remove_a_record_that_has_none(colleague):
+    member = factories.member()
+    colleague.post(reverse("admin:members_member_mistake", args=[member.pk]), REASON)
+    assert not Member.objects.filter(pk=member.pk).exists()
+
+
 @pytest.mark.parametrize(("cause", "status"), [(None, "active"), ("returned", "active"), ("mistake", "mistake")])
-def test_a_member_whose_money_really_came_is_no_mistake(colleague, fee, coordinator, cause, status):
+def test_a_member_whose_money_really_came_is_no_mistake(desk, fee, coordinator, cause, status):
     payment = fees.payment(fee)
     if cause:
         ledger.record_payments([ledger.build_reversal(payment, cause, day=payment.day, by=coordinator)])
-    assert "€" not in colleague.post(mistake_url(fee), REASON).text
+    desk.post(mistake_url(fee), REASON)
     assert status_of(fee) == status
 
 
@@ -113,9 +132,9 @@ def test_a_merge_fills_the_gaps_in_the_billing_details(desk, coordinator):
 
 
 def test_only_staff_with_fees_read_about_them_before_a_merge(desk, colleague, fee):
-    url = merge_url(fee.member, fees.fee(amount="500").member)
-    assert "500\N{NO-BREAK SPACE}€" in desk.get(url).text
-    assert "mokes" not in " ".join(map(str, colleague.get(url).context["preview"].lines)).lower()
+    assert "500\N{NO-BREAK SPACE}€" in desk.get(merge_url(fee.member, fees.fee(amount="500").member)).text
+    preview = colleague.get(merge_url(fee.member, factories.member())).context["preview"]
+    assert "mokes" not in " ".join(map(str, preview.lines)).lower()
 
 
 @pytest.mark.django_db(transaction=True)
@@ -125,7 +144,8 @@ def test_a_payment_that_comes_first_stops_the_removal_as_a_mistake(desk, fee):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_payment_that_comes_second_is_not_recorded_for_a_mistake(desk, colleague, fee):
+def test_a_payment_that_comes_second_is_not_recorded_for_a_mistake(desk, fee):
+    colleague = browser_of(factories.person(is_staff=True))
     payment = {"amount": "600", "day": timezone.localdate()}
     pay_url = reverse("admin:fee-pay", args=[fee.pk])
     answer = after(lambda: colleague.post(mistake_url(fee), REASON), lambda: desk.post(pay_url, payment))

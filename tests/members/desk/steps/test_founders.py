@@ -12,9 +12,10 @@ from django.utils import timezone, translation
 from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
+from cluster_portal.desk.steps import StepRefused
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import STEPS, StepRefused
+from members.desk.steps import STEPS
 from members.desk.steps.base import NO_ADDRESS
 from members.models import Member, User
 from members.people.represented import members_represented_by

@@ -7,8 +7,8 @@ from django.db import IntegrityError, transaction
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.desk.steps import StepRefused
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import StepRefused
 from members.models import Member, MembershipStep, Representative
 from tests.support import factories
 from tests.support.forms import filled_in
