@@ -3,12 +3,26 @@
 from collections.abc import Iterator
 from datetime import date, timedelta
 from decimal import Decimal
+from typing import NamedTuple
 
 from django.conf import settings
+from django.template.loader import render_to_string
 
 from members.fees import demo
-from members.fees.statements.example import ExampleEntry, statement_xml
 from members.models import Fee, PaymentNotice, User
+
+
+class SampleEntry(NamedTuple):
+    """A credit, or a debit if `is_debit`. `name` and `iban` are those of the other party."""
+
+    day: date
+    amount: Decimal
+    purpose: str
+    name: str
+    iban: str
+    reference: str
+    currency: str = "EUR"
+    is_debit: bool = False
 
 
 def has_sample() -> bool:
@@ -24,7 +38,9 @@ def sample_statement() -> bytes:
     """Return the sample. It does not depend on today or on what has been paid, so its payments count only once."""
     created = demo.demo_creation_date()
     entries = sorted([*_member_payment_entries(created), *_non_fee_entries(created)], key=lambda entry: entry.day)
-    return statement_xml(demo.IBAN, entries, period=(created - timedelta(days=demo.SAMPLE_DAYS), created))
+    start = created - timedelta(days=demo.SAMPLE_DAYS)
+    context = {"iban": demo.IBAN, "entries": entries, "start": start.isoformat(), "end": created.isoformat()}
+    return render_to_string("members/fees/sample_statement.xml", context).encode()
 
 
 def _example_notices(created: date) -> dict[str, list[PaymentNotice]]:
@@ -40,7 +56,7 @@ def _example_notices(created: date) -> dict[str, list[PaymentNotice]]:
     return notices
 
 
-def _member_payment_entries(created: date) -> Iterator[ExampleEntry]:
+def _member_payment_entries(created: date) -> Iterator[SampleEntry]:
     """Yield the payments of the example members, except those of a member that has been merged or given a new slug."""
     notices = _example_notices(created)
     # Each row has the member, the days before the demo's creation, the share that is paid, and the purpose.
@@ -54,17 +70,17 @@ def _member_payment_entries(created: date) -> Iterator[ExampleEntry]:
     )
     for slug, days_ago, share, purpose in rows:
         if its_notices := notices.get(slug):
-            yield ExampleEntry(
+            yield SampleEntry(
                 day=created - timedelta(days=days_ago),
                 amount=Decimal(share) * sum(notice.to_pay for notice in its_notices),
                 purpose=purpose.format(numbers=" ir ".join(notice.number for notice in its_notices)),
-                payer_name=its_notices[0].member_name,
-                payer_iban=demo.example_iban(its_notices[0].fee.member_id),
+                name=its_notices[0].member_name,
+                iban=demo.example_iban(its_notices[0].fee.member_id),
                 reference=f"PVZ{days_ago:06}",
             )
 
 
-def _non_fee_entries(created: date) -> Iterator[ExampleEntry]:
+def _non_fee_entries(created: date) -> Iterator[SampleEntry]:
     """Yield a credit that is no fee, a wage, and a credit in another currency."""
     rows = (
         (7, "85.00", "EUR", "Pavyzdinė kolegija", "Už seminaro dalyvį"),
@@ -72,12 +88,13 @@ def _non_fee_entries(created: date) -> Iterator[ExampleEntry]:
         (3, "400.00", "USD", "Example Trading Inc.", "Conference"),
     )
     for days_ago, amount, currency, name, purpose in rows:
-        yield ExampleEntry(
+        yield SampleEntry(
             day=created - timedelta(days=days_ago),
-            amount=Decimal(amount),
+            amount=abs(Decimal(amount)),
+            is_debit=Decimal(amount) < 0,
             currency=currency,
             purpose=purpose,
-            payer_name=name,
-            payer_iban=demo.example_iban(10**10 + days_ago),
+            name=name,
+            iban=demo.example_iban(10**10 + days_ago),
             reference=f"PVZ{days_ago:06}",
         )

@@ -7,12 +7,12 @@ from django.utils import timezone
 from playwright.sync_api import expect
 
 from members.fees import ledger
-from members.fees.statements.example import ExampleEntry, statement_xml
 from members.models import BankEntry, Fee, PaymentNotice
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories, pdf
 from tests.support.fees.factories import IBAN, fee_settings
+from tests.support.fees.invented_statements import ExampleEntry, statement_xml
 from tests.support.fees.ordinary_month import create_month
 from tests.support.processes import eventually
 

@@ -9,10 +9,10 @@ import pytest
 from django.utils import timezone
 from playwright.sync_api import expect
 
-from members.fees.statements.example import ExampleEntry, statement_xml
 from news.models import Registration
 from tests.support import factories
 from tests.support.fees import factories as fees
+from tests.support.fees.invented_statements import ExampleEntry, statement_xml
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 # MDN's compatibility data lists these as missing in iOS 15.0. In any Safari, a pressed link or button takes no focus,

@@ -20,7 +20,6 @@ from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.fees.desk.settings import SwitchFeesOff
 from members.fees.notices import fees_awaiting_first_notice
-from members.fees.statements.example import ExampleEntry
 from members.fees.yearly_amounts import members_without_yearly_fee, suggest_yearly_fees
 from members.models import Billing, FeeClass, FeeSettings, FeeSettingsEvent, Payment
 from tests.support import factories
@@ -32,6 +31,7 @@ from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.fees import statement_review as review
+from tests.support.fees.invented_statements import ExampleEntry
 from tests.support.forms import filled_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]

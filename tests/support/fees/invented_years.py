@@ -12,10 +12,10 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 
 from members.fees import ledger
-from members.fees.statements.example import ExampleEntry
 from members.models import Fee, Payment
 from tests.support import factories
 from tests.support.fees import factories as fees
+from tests.support.fees.invented_statements import ExampleEntry
 
 FIRST_DAY = date(2023, 1, 10)
 AMOUNTS = [Decimal(300), Decimal(600), Decimal(600)]

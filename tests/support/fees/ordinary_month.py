@@ -3,9 +3,9 @@
 from datetime import date
 from decimal import Decimal
 
-from members.fees.statements.example import ExampleEntry
 from tests.support import factories
 from tests.support.fees.factories import fee, notice
+from tests.support.fees.invented_statements import ExampleEntry
 
 PLACES = ["Minijos", "Nemuno", "Kuršių", "Suvalkijos", "Dzūkijos"]
 PRODUCTS = ["baldai", "robotai", "dažai", "kabeliai", "faneros"]

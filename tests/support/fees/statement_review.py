@@ -3,8 +3,8 @@
 from django.core.files.uploadedfile import SimpleUploadedFile
 from lxml import html
 
-from members.fees.statements.example import statement_xml
 from tests.support.fees.factories import IBAN
+from tests.support.fees.invented_statements import statement_xml
 from tests.support.forms import filled_in
 
 URL = "/admin/fees/statement/"

@@ -15,11 +15,11 @@ from lxml import html
 from openpyxl import load_workbook
 
 from members.fees.account import load_member_account
-from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, Payment
 from tests.support import factories
 from tests.support.fees import camt_files as camt
 from tests.support.fees.factories import fee, notice, payment
+from tests.support.fees.invented_statements import ExampleEntry
 from tests.support.fees.statement_review import URL, choice, form_of, offered, save, ticked, upload, upload_file
 from tests.support.forms import filled_in
 

@@ -8,10 +8,10 @@ import pytest
 
 from members.fees import ledger
 from members.fees.desk.statement import _load_signed_statement
-from members.fees.statements.example import ExampleEntry
 from members.models import Payment
 from tests.support import factories
 from tests.support.fees.factories import fee, notice, payment, staff_member
+from tests.support.fees.invented_statements import ExampleEntry
 from tests.support.fees.ordinary_month import create_month
 from tests.support.fees.statement_review import URL, choice, form_of, groups, offered, save, ticked, upload
 

@@ -12,11 +12,11 @@ from django.test.utils import CaptureQueriesContext
 
 from members.fees import ledger
 from members.fees.desk import statement_review
-from members.fees.statements.example import ExampleEntry
 from members.fees.statements.periods import AccountPeriod, midnight, store_periods
 from members.models import BankEntry, FeeSettings, Payment, StatementPeriod
 from tests.support import factories
 from tests.support.fees.factories import fee, notice, payment
+from tests.support.fees.invented_statements import ExampleEntry
 from tests.support.fees.statement_review import URL, choice, form_of, groups, ticked, upload
 from tests.support.sql_statements import writing
 

@@ -5,10 +5,10 @@ from decimal import Decimal
 
 import pytest
 
-from members.fees.statements.example import ExampleEntry, statement_xml
 from members.fees.statements.keys import next_occurrence_key
 from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
 from tests.support.fees.factories import IBAN
+from tests.support.fees.invented_statements import ExampleEntry, statement_xml
 
 REVERSAL = {"way": "DBIT", "more": "<RvslInd>true</RvslInd>"}
 

@@ -14,11 +14,11 @@ from django.utils.http import urlencode
 from members.fees import ledger, refunds, undoing
 from members.fees.desk.statement_review import LATER, StatementReview
 from members.fees.statements.debits import keep_possible_refunds
-from members.fees.statements.example import statement_xml
 from members.fees.statements.findings import Dismissal
 from members.models import Fee, Payment
 from tests.support.fees import factories as fees
 from tests.support.fees.camt_files import read
+from tests.support.fees.invented_statements import statement_xml
 from tests.support.fees.invented_years import FIRST_DAY, History
 from tests.support.hostile_values import MORE
 

@@ -9,11 +9,11 @@ from django.core.exceptions import ValidationError
 from django.utils import timezone, translation
 
 from members.fees.statements import camt
-from members.fees.statements.example import ExampleEntry, statement_xml
 from members.fees.statements.reading import BYTES_MAX, read_statement
 from members.models import BankEntry
 from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
 from tests.support.fees.factories import IBAN
+from tests.support.fees.invented_statements import ExampleEntry, statement_xml
 
 DAY = date(2025, 3, 4)
 PLAIN = document(section(entry()))

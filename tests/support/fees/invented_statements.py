@@ -1,4 +1,4 @@
-"""Writing an invented ISO 20022 bank statement, for the demo's sample and for tests."""
+"""Writing an invented ISO 20022 bank statement, in each kind and version that the portal reads."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
