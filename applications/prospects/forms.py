@@ -35,7 +35,8 @@ class ProspectForm(EditForm):
     def clean(self) -> dict[str, object]:
         cleaned = super().clean()
         if not self.errors and (other := self.other_card_of_same_person()):
-            self.add_error(None, gettext("Already among the prospects: %(name)s") % {"name": other})
+            field = "email" if cleaned["email"] else "name"
+            self.add_error(field, gettext("Already among the prospects: %(name)s") % {"name": other})
         # A foreign number without its code can pass for a Lithuanian one.
         has_code = self.data.get("phone", "").lstrip(" (").startswith(("+", "00"))
         if cleaned.get("phone") and cleaned.get("language") == "en" and not has_code:

@@ -39,7 +39,7 @@ def test_a_second_card_of_one_person_is_refused_and_keeps_what_was_typed(desk):
     factories.prospect("Beta", email="ona@beta.lt", has_declined=True)
     factories.prospect("Be adreso")
     refused = desk.post(ADD, {**CARD, "email": "Ona@Beta.lt"})
-    assert "Jau yra tarp galimų narių: Beta" in refused.text
+    assert refused.context["adminform"].form.errors == {"email": ["Jau yra tarp galimų narių: Beta"]}
     assert filled_in(refused)["name"] == "Alfa"
     assert desk.post(ADD, CARD).status_code == 302
     assert "Jau yra tarp galimų narių: Alfa" in desk.post(ADD, {**CARD, "name": "ALFA"}).text
