@@ -26,6 +26,7 @@ SUITES = (
     "catalogue",
     "desk",
     "questions",
+    "growth",
     "statement",
     "backups",
 )

@@ -1,6 +1,6 @@
-"""Time the actions that people wait for: `python -m tests.benchmarks.actions MEMBERS VOTERS`.
+"""Time the actions that people wait for: `python -m tests.benchmarks.actions FEW MANY`.
 
-It prints their milliseconds as JSON. The written vote is held among VOTERS members, and all else among MEMBERS.
+It prints their milliseconds as JSON. What is sent to all members goes to MANY, and all else is done among FEW.
 This file is also run in the previous release, so it may use only what that release has.
 """
 
@@ -19,10 +19,12 @@ from django.db import connection
 from django.test import Client, override_settings
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
+from django.utils import timezone
 from PIL import Image, ImageCms
 
 from tests.benchmarks.prepare import copy, use
 from tests.benchmarks.statement import upload_and_save, year_of_credits
+from tests.support.forms import filled_in
 from tests.support.members.phrases import SHORT_NOUNS
 from tests.support.photographs import photograph
 from tests.support.uploads import encoded
@@ -48,23 +50,28 @@ class Stopwatch:
         yield
         self.times[name] = (perf_counter() - begun) * 1000
 
-    def submit(self, name: str, client: Client, url: str, **data: object) -> None:
+    def submit(self, name: str, client: Client, url: str, /, **data: object) -> None:
         """Time a form's request together with the page that it leads to."""
         with self.timing(name):
             response = client.post(url, data, follow=True)
         assert response.redirect_chain, f"The form of {name} was refused."
         assert response.status_code == 200
 
+    def confirm(self, name: str, client: Client, url: str) -> None:
+        """Time the confirmation of a step at the desk, with what its page proposes."""
+        self.submit(name, client, url, **filled_in(client.get(url), "seen"))
 
-def main(members: int, voters: int) -> None:
+
+def main(few: int, many: int) -> None:
     """Do everything twice, each time in a new copy of the database. The first time loads the code."""
     stopwatch = Stopwatch()
-    for size in (members, voters):
-        use_copy(members)
+    for size in (few, many):
+        use_copy(few)
         for action in EVERYDAY:
             action(stopwatch)
-        use_copy(size)
-        open_written_vote(stopwatch)
+        for action in TO_ALL_MEMBERS:
+            use_copy(size)
+            action(stopwatch)
     json.dump(stopwatch.times, sys.stdout)
 
 
@@ -193,7 +200,51 @@ def open_written_vote(stopwatch: Stopwatch) -> None:
         opened(coordinator, files=[pdf()])
 
 
+def create_owners() -> None:
+    """Give a main representative to each member that has none."""
+    from members.models import Member, User
+
+    for member in Member.objects.public().lacking("owner"):
+        member.representatives.create(user=User.objects.create(email=f"owner{member.pk}@example.org"), role="owner")
+
+
+def assert_all_members_were_emailed(kind: str) -> None:
+    from cluster_portal.mail.models import OutgoingMail
+    from members.models import Member
+
+    assert OutgoingMail.objects.filter(kind=kind).count() == Member.objects.public().count()
+
+
+@quick_hashing
+def send_notices(stopwatch: Stopwatch) -> None:
+    from members.models import Member
+    from tests.support import factories
+    from tests.support.fees import factories as fees
+
+    create_owners()
+    fees.fee_settings()
+    for member in Member.objects.public():
+        fees.fee(member)
+    page = reverse("admin:fees-notices", args=[timezone.localdate().year])
+    stopwatch.confirm("sending notices", client_of(factories.person(is_staff=True)), page)
+    assert_all_members_were_emailed("notice")
+
+
+@quick_hashing
+def ask_for_figures(stopwatch: Stopwatch) -> None:
+    from members.models import Member
+    from tests.support import factories
+
+    create_owners()
+    # Only those who were members in a year are asked for its figures.
+    Member.objects.update(joined_on="2020-01-01")
+    page = reverse("admin:figures-ask", query={"year": timezone.localdate().year - 1})
+    stopwatch.confirm("asking for figures", client_of(factories.person(is_staff=True)), page)
+    assert_all_members_were_emailed("figures_asked")
+
+
 EVERYDAY = (log_in, join, read_statement, import_members, upload_photographs)
+TO_ALL_MEMBERS = (open_written_vote, send_notices, ask_for_figures)
 
 if __name__ == "__main__":
     django.setup()

@@ -68,8 +68,8 @@ def download(server: Server, session: str) -> bytes:
 
 def create_records(sizes: list[int]) -> None:
     """Copy the databases of these sizes, and add the pictures as uploads would store them."""
-    from cluster_portal.base.uploads.photos import QUALITY, SMALL_BYTES, SMALL_SIDE, new_photo_name, resize_photo
-    from cluster_portal.base.uploads.reencoding import reencode_picture
+    from cluster_portal.base.uploads.photos import new_photo_name, resize_photo
+    from cluster_portal.base.uploads.reencoding import SMALL_SIDE, encode_photograph, reencode_picture
     from cluster_portal.identity.models import Identity
     from members.models import Member, User
     from members.organisation.logo import LOGO_SIDE, as_logo_file
@@ -82,8 +82,7 @@ def create_records(sizes: list[int]) -> None:
             member.logo = as_logo_file(reencode_picture(photographs.logo(number).read(), LOGO_SIDE, 1_000_000))
             member.save()
             if number < DIFFERENT_PHOTOGRAPHS:
-                upload = photographs.photograph(number, (800, 600)).read()
-                photograph = reencode_picture(upload, SMALL_SIDE, SMALL_BYTES, QUALITY)
+                photograph = encode_photograph(photographs.photograph(number, (SMALL_SIDE, 540)).read())
             member.photos.create(file=ContentFile(photograph, name=new_photo_name(SMALL_SIDE, 540)))
         cluster = Identity.objects.get()
         cluster.picture, cluster.small_picture = resize_photo(photographs.photograph(size))

@@ -64,9 +64,9 @@ def main(members: int, rounds: int, sizes: Sequence[int]) -> None:
 
 def year_of_credits(size: int) -> bytes:
     """Return last year's statement. All its entries are credits, which are more work than debits."""
-    from members.fees.statements.example import ExampleEntry, statement_xml
     from members.models import PaymentNotice
     from tests.support.fees.factories import IBAN
+    from tests.support.fees.invented_statements import ExampleEntry, statement_xml
 
     notices = list(PaymentNotice.objects.all())
     first_day = date(notices[0].year - 1, 1, 1)

@@ -30,6 +30,7 @@ from tests.benchmarks import (
     desk_visits,
     directory,
     exports,
+    growth,
     load,
     logged_in,
     mail_work,
@@ -44,6 +45,7 @@ from tests.benchmarks.figures import Figure, table, write
 from tests.benchmarks.visit import Browser
 from tests.released import COMMITS, PREVIOUS_VERSION
 from tests.support.processes import Inbox, database_url, smtp_server
+from tests.support.savepoints import taken_back
 from tests.support.sql_statements import writing
 
 KEYS = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok"]
@@ -115,10 +117,21 @@ def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
     monkeypatch.setattr(actions, "CREDITS_OF_A_MONTH", 10)
     monkeypatch.setattr(actions, "PHOTOGRAPHS", 1)
     stopwatch = actions.Stopwatch()
-    for action in (*actions.EVERYDAY, actions.open_written_vote):
+    for action in actions.TO_ALL_MEMBERS:
+        with taken_back():
+            action(stopwatch)
+    for action in actions.EVERYDAY:
         action(stopwatch)
-    assert len(stopwatch.times) == 10
+    assert len(stopwatch.times) == 12
     assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY}
+
+
+def test_the_coordinators_recurring_work_is_timed(portal):
+    stopwatch = actions.Stopwatch()
+    for action in growth.WEEKLY:
+        action(stopwatch)
+    growth.import_again(stopwatch)
+    assert len(stopwatch.times) == 7
 
 
 def test_only_a_guarded_time_is_behind_when_it_is_slower_than_in_the_previous_release():

@@ -31,9 +31,9 @@ GUARDED = (
     "a log-in",
     "opening a written vote",
     "an import's longest SQL statement",
-    "an upload of six photographs",
 )
-GOALS = dict.fromkeys(GUARDED, 1.15)
+QUICKENED = ("an upload of six photographs", "sending notices", "asking for figures")
+GOALS = dict.fromkeys(GUARDED, 1.15) | dict.fromkeys(QUICKENED, 0.6)
 
 
 def measure(bench: Bench) -> Iterator[Figure]:

@@ -1,0 +1,127 @@
+"""Benchmark of the coordinator's work through its pages, with many members and with a tenth of them.
+
+Run as a program, it prints the median milliseconds as JSON: `python -m tests.benchmarks.growth ROUNDS MEMBERS…`.
+"""
+
+import json
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from statistics import median
+
+import django
+from django.urls import reverse
+
+from tests.benchmarks.actions import (
+    Stopwatch,
+    ask_for_figures,
+    client_of,
+    create_owners,
+    quick_hashing,
+    send_notices,
+    use_copy,
+)
+from tests.benchmarks.bench import Bench
+from tests.benchmarks.figures import Figure
+from tests.benchmarks.questions import MOST_GROWTH, ROUNDS_MAX
+
+MEMBERS = ("small", "usual")
+# Nothing in an ordinary week should take longer.
+WEEKLY_MS = 500
+
+
+def measure(bench: Bench) -> Iterator[Figure]:
+    effort = bench.effort
+    printed = bench.run(__name__, *map(str, (min(effort.rounds, ROUNDS_MAX), effort.small, effort.usual)))
+    for is_weekly, few, many in json.loads(printed.splitlines()[-1]):
+        limits = {"ratio_at_most": MOST_GROWTH, "at_most": WEEKLY_MS if is_weekly else None}
+        for name, ms in many.items():
+            yield Figure(f"{name}, {effort.usual} members", ms, "ms", f"with {effort.small}", few[name], **limits)
+
+
+def main(rounds: int, sizes: Sequence[int]) -> None:
+    results = []
+    for action in (*WEEKLY, *OCCASIONAL):
+        time_in_copy(action, sizes[0])  # This loads the code.
+        medians = []
+        for size in sizes:
+            timed = [time_in_copy(action, size) for _round in range(rounds)]
+            medians.append({name: median(one[name] for one in timed) for name in timed[0]})
+        results.append([action in WEEKLY, *medians])
+    json.dump(results, sys.stdout)
+
+
+def time_in_copy(action: Callable[[Stopwatch], None], size: int) -> dict[str, float]:
+    use_copy(size)
+    stopwatch = Stopwatch()
+    action(stopwatch)
+    return stopwatch.times
+
+
+@quick_hashing
+def new_coordinator():
+    from tests.support import factories
+
+    return factories.person(is_staff=True)
+
+
+def keep_prospects(stopwatch: Stopwatch) -> None:
+    """Add a prospect and open the list, which has one with a note for every member."""
+    from members.models import Member
+    from tests.support import factories
+
+    coordinator = new_coordinator()
+    desk = client_of(coordinator)
+    for number in range(Member.objects.count()):
+        prospect = factories.prospect(f"Staklės {number}", email=f"p{number}@example.org")
+        prospect.notes.create(text="Paskambinta.", author=coordinator)
+    card = {"name": "Šešupės staklės", "met_at": "Paroda", "email": "ona@example.org", "language": "lt"}
+    stopwatch.submit("adding a prospect", desk, reverse("admin:applications_prospect_add"), **card)
+    with stopwatch.timing("the list of prospects"):
+        page = desk.get(reverse("admin:applications_prospect_changelist"))
+    assert "Šešupės staklės" in page.text
+
+
+def invite_group(stopwatch: Stopwatch) -> None:
+    """Publish the meeting of a working group that has a quarter of the members. The worker queues its emails."""
+    from cluster_portal.mail.models import OutgoingMail
+    from members.models import Area, Member
+    from news.tasks import mail_new_posts
+    from tests.support import factories
+
+    create_owners()
+    group = Area.objects.create(slug="darbo-grupe", name_lt="Darbo grupė", name_en="Working group")
+    group.members.set(Member.objects.public()[::4])
+    event = factories.event(status="draft", invited_area=group)
+    desk = client_of(new_coordinator())
+    page = f"/admin/news/post/publish/?post={event.pk}"
+    with stopwatch.timing("the preview of a group's invitation"):
+        desk.get(page)
+    stopwatch.confirm("publishing a group's meeting", desk, page)
+    with stopwatch.timing("queueing a group's invitation"):
+        mail_new_posts()
+    assert OutgoingMail.objects.filter(series=event.topic).count() >= group.members.count()
+
+
+def import_again(stopwatch: Stopwatch) -> None:
+    """Upload the members' own export, in which every tenth has a new number of employees, and save those."""
+    from members.models import Member, Upload
+    from tests.support.members.import_export import PAGE, choose, download
+
+    desk = client_of(new_coordinator())
+    changed = Member.objects.filter(pk__in=[member.pk for member in Member.objects.all()[::10]])
+    changed.update(employees=777)
+    exported = download(desk, ending="csv")
+    changed.update(employees=7)
+    with stopwatch.timing("the preview of a second import"):
+        choose(desk, exported)
+    ticked = {"import": Upload.objects.get().changed_at.isoformat(), "take-all": "on"}
+    stopwatch.submit("saving a second import", desk, PAGE, **ticked)
+    assert not changed.exclude(employees=777).exists()
+
+
+WEEKLY = (keep_prospects, invite_group)
+OCCASIONAL = (import_again, send_notices, ask_for_figures)
+
+if __name__ == "__main__":
+    django.setup()
+    main(int(sys.argv[1]), [int(size) for size in sys.argv[2:]])
