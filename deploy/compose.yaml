@@ -2,7 +2,7 @@
 #
 # To install:
 # 1. Generate the secrets:
-#      (umask 077; for name in SECRET_KEY PORTAL_PASSWORD OWNER_PASSWORD; do
+#      (umask 077; for name in SECRET_KEY ENCRYPTION_KEYS PORTAL_PASSWORD OWNER_PASSWORD; do
 #        echo "$name=$(openssl rand -hex 32)"; done > .env)
 # 2. Set the portal's DNS name:
 #      echo PORTAL_HOST=klasteris.example.org >> .env
