@@ -12,7 +12,7 @@ are new tables or columns, make another archive:
 
     export DATA_DIR=/tmp/portal                          # in two terminals
     SECRET_KEY=<that of tests/conftest.py> make run      # in the first
-    xz -dc tests/released/1.8.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
+    xz -dc tests/released/2.0.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
     manage.py backup /tmp/new                            # after using the new features; then compress with xz -9
 
 Suspend the worker before the restore. It would send the waiting emails and delete the expired rows.

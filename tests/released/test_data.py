@@ -171,6 +171,14 @@ PAGES_1_8_0 = {
     "nobody": {"/": ['href="https://slenis.example.org/"']},
     "coordinator": {"/admin/members/fee/30/": ["MP-2027-002"]},
 }
+PAGES_2_0_0 = {
+    "nobody": {"/nariai/nevezio-liejykla-pavyzdys/": ["ISO 9001"]},
+    "coordinator": {
+        "/admin/applications/prospect/1/": ["Ona Šešupė", "Gamyba 2027", "Domisi bendru stendu.", "Paskambinti Onai"],
+        "/admin/applications/application/3/": ["Balansas.pdf"],
+        "/admin/news/post/16/": ["Darbo grupės susitikimas", "Bendradarbiavimas"],
+    },
+}
 PAGES = {
     "1.0.0": PAGES_1_0_0,
     "1.1.0": PAGES_1_1_0,
@@ -181,6 +189,7 @@ PAGES = {
     "1.6.0": PAGES_1_6_0,
     "1.7.0": PAGES_1_7_0,
     "1.8.0": PAGES_1_8_0,
+    "2.0.0": PAGES_2_0_0,
 }
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}

@@ -88,7 +88,7 @@ REFUSED = {
     "another archive": (zipped({"a": "b"}), "sugadintas"),
     "backup": (start_of_backup(), "Tai atsarginė kopija"),
     "encrypted backup": (b"age-encryption.org/v1", "Tai atsarginė kopija"),
-    "newer": (trial_file(version="1.100.0"), "naujesnės versijos"),
+    "newer": (trial_file(version="10.0.0"), "naujesnės versijos"),
     "account": (trial_file({"members.user": {"email": "a@example.org"}}), "naujesnės versijos"),
     "safeguard": (trial_file({"identity.identity": {"second_factor": "offered"}}), "naujesnės versijos"),
     "no rows": (trial_file(rows=[]), "sugadintas"),
