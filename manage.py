@@ -14,7 +14,7 @@ PACKAGES = ("django", "allauth", "celery", "pghistory", "typst")
 def restart_in_virtualenv() -> None:
     """Run the same command with the Python that `make run` has set up, or say how to get it."""
     python = VENV / "bin" / "python"
-    # Only the installer writes this file. Its virtualenv loses its packages when Debian replaces Python.
+    # Only the installer writes this file. Its virtualenv loses its packages when Python is replaced.
     if (VENV / "complete").exists():
         sys.exit("The portal's packages are missing, as after an upgrade of Debian: run deploy/install again.")
     if not (VENV / "run.stamp").exists():

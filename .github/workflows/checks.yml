@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       # The runner has a browser already.
       - run: sudo apt-get update && sudo apt-get install --yes age gettext hunspell-lt
       - run: make lint

@@ -5,7 +5,7 @@ which addresses have one. A new account is created only after the correct code i
 """
 
 import time
-from typing import Any
+from typing import Any, Self
 
 from allauth.account.adapter import get_adapter
 from allauth.account.forms import ConfirmLoginCodeForm, RequestLoginCodeForm
@@ -42,6 +42,16 @@ class CodeProcess(LoginCodeVerificationProcess):
         """Email a new log-in code to the address, whether or not it has an account."""
         code = self.generate_code()
         get_adapter().send_mail("account/email/login_code", email, {"request": self.request, "code": code})
+
+    @classmethod
+    def _load(cls, stage: LoginStage | None) -> Self | None:
+        return cls(stage=stage) if stage else None
+
+    def is_valid(self) -> bool:
+        """Let a user whose code has expired, perhaps because it never arrived, still ask for another."""
+        # Once the quota is spent, allauth takes the same request for an attempt to enter the code.
+        asks_for_another = self.request.POST.get("action") == "resend" and self.can_resend
+        return asks_for_another or super().is_valid()
 
     def resend(self) -> None:
         """Email a new log-in code, and restart both the code's ten minutes of validity and the log-in's time limit.
@@ -151,10 +161,8 @@ class CodeView(ConfirmLoginCodeView):
         if request.user.is_authenticated:
             return redirect(get_login_redirect_url(request))
         self.stage = LoginStageController.enter(request, LoginByCodeStage.key)
-        if self.stage:
-            self._process = CodeProcess(stage=self.stage)
-            # A user whose code has expired, perhaps because it never arrived, may still ask for another.
-            if self._action == "resend" or self._process.abort_if_invalid():
+        with CodeProcess.resume(self.stage) as self._process:
+            if self._process:
                 return FormView.dispatch(self, request, *args, **kwargs)
         messages.warning(request, _("The code is no longer valid. Ask for a new one."))
         return redirect(self.passthrough_next_url(reverse("account_request_login_code")))

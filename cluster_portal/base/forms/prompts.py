@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 
 from django import forms
 from django.core.validators import MaxLengthValidator
-from django.db.models.fields import BLANK_CHOICE_DASH
+from django.db.models.fields import BLANK_CHOICE_LABEL
 from django.forms.utils import ErrorList, pretty_name
 from django.utils.functional import Promise
 from django.utils.text import format_lazy
@@ -69,7 +69,7 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
 
 
 def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None:
-    """Relabel the "---------" option of a choice field with the text `prompt`, or else "Choose" or "Not chosen"."""
+    """Relabel Django's blank option of a choice field with the text `prompt`, or else "Choose" or "Not chosen"."""
     if prompt:
         label = str(prompt)
     elif field.required:
@@ -77,9 +77,9 @@ def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None
     else:
         label = str(_("Not chosen"))
     label = label.removesuffix(".")
-    blank_choice = BLANK_CHOICE_DASH[0]
+    blank_choice = ("", BLANK_CHOICE_LABEL)
     if isinstance(field, forms.ModelChoiceField):
-        if field.empty_label == blank_choice[1]:
+        if field.empty_label == BLANK_CHOICE_LABEL:
             field.empty_label = label
     elif isinstance(field, forms.ChoiceField) and isinstance(field.choices, Iterable):
         field.choices = [("", label) if choice == blank_choice else choice for choice in field.choices]

@@ -285,10 +285,7 @@ def _reject_email_as_website(url: str) -> None:
 
 
 class WebsiteField(CleanField, models.URLField):
-    """A model field for an HTTP or HTTPS URL. Its form field assumes https if no scheme is typed, as Django 6 does."""
+    """A model field for an HTTP or HTTPS URL."""
 
     clean_value = staticmethod(clean_website)
     default_validators = [URLValidator(["http", "https"]), _reject_email_as_website]
-
-    def formfield(self, **kwargs: Any) -> Any:
-        return super().formfield(**{"assume_scheme": "https", **kwargs})

@@ -161,6 +161,14 @@ def test_another_code_has_its_own_ten_minutes(client, clock, asked_again, entere
     assert is_logged_in(client) is gets_in
 
 
+def test_an_old_code_does_not_get_in_as_a_request_for_another(client, clock, settings):
+    settings.ACCOUNT_LOGIN_BY_CODE_SUPPORTS_RESEND = False
+    client.post(ASK, {"email": NEW})
+    clock.move(minutes=11)
+    client.post(ENTER, {"action": "resend", "code": code_for(NEW)})
+    assert not is_logged_in(client)
+
+
 def test_a_closed_account_gets_neither_in_nor_an_email(client):
     closed = factories.person(is_active=False)
     log_in = {"login": closed.email, "password": factories.PASSWORD}
