@@ -16,7 +16,7 @@ def restart_in_virtualenv() -> None:
     python = VENV / "bin" / "python"
     # Only the installer writes this file. Its virtualenv loses its packages when Python is replaced.
     if (VENV / "complete").exists():
-        sys.exit("The portal's packages are missing, as after an upgrade of Debian: run deploy/install again.")
+        sys.exit("The portal's packages are missing: run deploy/install again.")
     if not (VENV / "run.stamp").exists():
         sys.exit(
             "The portal's packages are not installed yet: run `pip install -r requirements.txt` in a virtualenv, "

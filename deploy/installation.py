@@ -37,7 +37,7 @@ from deploy.server import (
 )
 
 CLONE = Path(__file__).resolve().parents[1]
-PACKAGES = ("git", "python3-venv", "postgresql", "redis-server", "nginx", "openssl", "ca-certificates")
+PACKAGES = ("git", "postgresql", "redis-server", "nginx", "openssl", "ca-certificates")
 CERTIFICATE = Path("/etc/ssl/cluster-portal")
 COMMAND = Path("/usr/local/bin/portal")
 # This file exists on a server that was installed with --new. No later run loads the default cluster there.
@@ -95,6 +95,7 @@ def install(options: Namespace) -> None:
     must_be_root("deploy/install …")
     os.umask(0o022)
     checks.check_system(options.no_systemd)
+    run(CLONE / "deploy/python")
     checks.validate_host_and_email(options.host, options.coordinator)
     checks.check_environment(options.host)
     checks.check_admitting_body(options.admitting_body)

@@ -82,7 +82,7 @@ def make_release(commit: str) -> Path:
 def link_virtualenv(release: Path) -> None:
     """Point the release's `.venv` link at a virtualenv with its dependencies, building that first if necessary.
 
-    The virtualenv is for the installed Python version, so a Debian upgrade leads to a new one.
+    A Debian upgrade leads to a new one, because the releases before 2.0.0 run on Debian's Python.
     """
     symlink_atomically(release / ".venv", _build_virtualenv(release / "deploy"))
 

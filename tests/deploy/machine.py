@@ -9,7 +9,7 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
+import sysconfig
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -34,11 +34,12 @@ def lacking() -> str:
     missing = [name for name in programs if not shutil.which(name, path=PATH)]
     if missing:
         return f"not installed: {', '.join(missing)} (CI=1 make packages)"
-    debians = subprocess.run(
-        ["/usr/bin/python3", "-c", "import sys; print(*sys.version_info[:2])"], capture_output=True
-    )
-    same = debians.stdout.decode().split() == [str(part) for part in sys.version_info[:2]]
-    return "" if same else "the tests’ packages are for another Python than Debian’s"
+    python = subprocess.run([Path(__file__).parents[2] / "deploy/python"], capture_output=True, text=True)
+    if python.returncode:
+        return python.stderr.strip()
+    if not python.stdout.strip().endswith(sysconfig.get_python_version()):
+        return "the tests’ packages are for another Python than a server’s"
+    return ""
 
 
 class Machine:

@@ -104,7 +104,6 @@ def test_nobody_else_keeps_an_upgrade_from_beginning(tmp_path, monkeypatch):
 
 
 def test_a_word_that_is_counted_elsewhere_is_translated_by_itself_too(tmp_path):
-    """Debian 12’s Python does not fall back to the plural entries when it looks up a singular."""
     file = tmp_path / "django.po"
     catalogue = polib.POFile()
     catalogue.metadata = {

@@ -164,7 +164,7 @@ def new_server(tmp_path, monkeypatch):
 def goes_through(command: Callable[..., None], *options: object) -> bool:
     try:
         command(*options)
-    except (Refusal, Killed):
+    except Refusal, Killed:
         return False
     return True
 
