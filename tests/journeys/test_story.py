@@ -148,7 +148,7 @@ def look_at_the_announcement(desk, pk: str) -> None:
 def step(desk, pk: str, verb: str, **fields: str) -> None:
     """Open the coordinator's step `verb` for the application, fill in `fields` and confirm it."""
     desk.goto(f"/admin/applications/application/{pk}/")
-    desk.locator(f".actions a[href*='/{verb}/']").click()
+    desk.locator(f".buttons a[href*='/{verb}/']").click()
     for name, value in fields.items():
         desk.fill(f"[name={name}]", value)
     for _page in range(2):  # A step that takes text shows a preview before the final confirmation.
