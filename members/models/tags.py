@@ -16,6 +16,7 @@ from django.db.models import F, Func, OuterRef, Value
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import count_subquery, lock_table
+from cluster_portal.base.generated_field import GeneratedField
 from cluster_portal.base.text.bilingual import Bilingual, fields_current_language_first
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.country.lt.sorting import sort_key_field
@@ -95,7 +96,7 @@ class Tag(models.Model):
     broader = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
     # These wordings find the tag in a search, and an offer that contains one covers it. They replace nothing.
     related = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
-    related_stems = models.GeneratedField(
+    related_stems = GeneratedField(
         expression=Func("related", function="stems_of_names"),
         output_field=ArrayField(models.TextField()),
         db_persist=True,
@@ -119,7 +120,7 @@ class Tag(models.Model):
         return self.name
 
     @classmethod
-    def meant_by(cls, words: Iterable[str]) -> "dict[str, Tag]":
+    def meant_by(cls, words: Iterable[str]) -> dict[str, Tag]:
         """Return a dictionary from each of `words` to the tag that it names. Unknown words are left out.
 
         A word may be any of a tag's names. Case and diacritics are ignored.
@@ -222,13 +223,13 @@ class Tag(models.Model):
                 update_fields=["tag"],
             )
 
-    def covered_terms(self) -> "models.QuerySet[Tag]":
+    def covered_terms(self) -> models.QuerySet[Tag]:
         """Return the other terms that whoever offers this tag also offers."""
         covered = TagCoverage.objects.filter(tag=self).values(term=Func("covers", function="unnest"))
         return Tag.objects.filter(pk__in=covered).exclude(pk=self.pk)
 
     @transaction.atomic
-    def place(self, group: TagGroup | None, broader: "Iterable[Tag]") -> None:
+    def place(self, group: TagGroup | None, broader: Iterable[Tag]) -> None:
         """Give the tag a group and broader terms.
 
         With a group it is a term, is in no other group, and covers only `broader` and their broader terms. Without one,
@@ -258,7 +259,7 @@ class Tag(models.Model):
         Member.objects.rewrite_tags([old])
 
     @transaction.atomic
-    def absorb(self, others: "models.QuerySet[Tag]") -> None:
+    def absorb(self, others: models.QuerySet[Tag]) -> None:
         """Merge the tags `others` into this tag, and delete them.
 
         Members that used them get this tag instead, and their names become aliases of this tag. It also takes over
@@ -286,7 +287,7 @@ class TagName(models.Model):
 
     key = models.CharField(max_length=KEY_LENGTH, primary_key=True)
     tag = models.ForeignKey(Tag, models.CASCADE, related_name="names")
-    stems = models.GeneratedField(
+    stems = GeneratedField(
         expression=Func("key", function="name_stems"), output_field=ArrayField(models.TextField()), db_persist=True
     )
 
@@ -307,7 +308,7 @@ class TagCoverage(models.Model):
     # The words of the tag and of the terms that it names. They rank above the rest of `all_words`.
     direct_words = models.TextField()
     all_words = models.TextField()
-    search_vector = models.GeneratedField(
+    search_vector = GeneratedField(
         expression=Func(
             Func("direct_words", template="setweight(words_of(%(expressions)s), 'B')"),
             Func("all_words", template="setweight(words_of(%(expressions)s), 'C')"),

@@ -16,6 +16,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_or_moment_to_come
+from cluster_portal.base.generated_field import GeneratedField
 from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import Bilingual
@@ -85,13 +86,13 @@ class Post(EventDetails, CallDetails, PageDetails):
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
     # The full-text index of the titles (weight A), the summaries (B) and the texts (D).
-    search_vector = models.GeneratedField(
+    search_vector = GeneratedField(
         expression=Func(*map(F, TEXTS), function="post_search_vector", output_field=SearchVectorField()),
         output_field=SearchVectorField(),
         db_persist=True,
     )
     # The titles and summaries, normalised for comparison. The Lithuanian title comes first.
-    search_title = models.GeneratedField(
+    search_title = GeneratedField(
         expression=Func(
             Func(*map(F, TEXTS[:4]), function="f_join", output_field=TextField()),
             function="bare",

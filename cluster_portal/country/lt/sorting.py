@@ -6,6 +6,7 @@ from django.db import models
 from django.db.models import F, Func, TextField, Value
 from django.db.models.functions import Lower, Replace
 
+from cluster_portal.base.generated_field import GeneratedField
 from cluster_portal.base.text.cleaning import fold_case_and_accents
 
 # Quotation marks are ignored when names are sorted.
@@ -36,12 +37,12 @@ def sort_key(text: str) -> str:
     return fold_case_and_accents("".join(OWN_LETTER.get(letter, letter) for letter in text.lower()))
 
 
-def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.GeneratedField:
+def sort_key_field(source: str, passed_over: Collection[str] = ()) -> GeneratedField:
     """Return a generated column with a key for sorting the field `source` by the Lithuanian alphabet.
 
     `passed_over` lists leading words to ignore, such as legal forms.
     """
-    return models.GeneratedField(
+    return GeneratedField(
         expression=sort_key_expression(source, passed_over),
         output_field=models.TextField(db_collation="C"),
         db_persist=True,
