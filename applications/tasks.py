@@ -13,7 +13,7 @@ from applications.form.reminders import send_draft_reminders
 from applications.models import Application, Question, Status, Subject
 from applications.questions.turnout import email_turnout
 from applications.workflow import balloting, joining
-from applications.workflow.transitions import S, Verb
+from applications.workflow.transitions import Verb
 from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding
@@ -60,7 +60,7 @@ def _subjects_with_ballot_over_at(moment: datetime) -> list[Subject]:
     return [*Application.objects.with_ballot_over_at(moment), *questions.order_by("ballot__closes_at", "pk")]
 
 
-def run_verb_on_each(verb: Verb[S, Any, [], S], subjects: Iterable[S]) -> int:
+def run_verb_on_each[S: Subject](verb: Verb[S, Any, [], S], subjects: Iterable[S]) -> int:
     """Run a workflow verb on each subject, without a user, and return how many times it succeeded.
 
     A refusal means that the action is not due. Other errors are logged, so that one broken subject does not block

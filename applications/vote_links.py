@@ -49,7 +49,7 @@ class VoteLink:
         return reverse("ballots:link", args=[self.token])
 
     @classmethod
-    def make(cls, ballot: Ballot, member: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
+    def make(cls, ballot: Ballot, member: Member, person: User, *, after: datetime | None = None) -> VoteLink:
         """Create the link with which `person` can vote for `member` without logging in.
 
         A vote or recusal invalidates all links created before it. The link's creation time is now, or a millisecond
@@ -63,7 +63,7 @@ class VoteLink:
         return cls(ballot_id=ballot.pk, round=ballot.round, member_id=member.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod
-    def from_token(cls, token: str) -> "VoteLink | None":
+    def from_token(cls, token: str) -> VoteLink | None:
         """Decode a token into a `VoteLink`, or return None if its signature is invalid."""
         try:
             ballot_id, ballot_round, member_id, person_id, milliseconds = signer().unsign_object(token)

@@ -2,16 +2,16 @@
 
 from collections.abc import Collection
 
-from django.db.models import QuerySet
+from django.db.models import Model, QuerySet
 
 from members.models import Member, User
-from members.people.moving import AddressedTable, Row, organisations_at
+from members.people.moving import AddressedTable, organisations_at
 from news.events.namesakes import is_same_name
 from news.events.registering import move_registrations_to_address
 from news.models import CallAnswer, Registration
 
 
-class Responses(AddressedTable[Row]):
+class Responses[Row: Model](AddressedTable[Row]):
     """A table whose rows have the key of the account that made them, unless nobody was logged in."""
 
     def own_rows(self, user: User, address: str) -> QuerySet[Row]:

@@ -48,14 +48,14 @@ class PostKind:
     # The boolean field of `Post` that marks a post as this kind.
     flag: ClassVar[str]
 
-    def __init__(self, post: "Post") -> None:
+    def __init__(self, post: Post) -> None:
         self.post = post
 
     # The form at the desk
 
-    add_title: ClassVar["StrOrPromise"] = _("New post")
-    change_title: ClassVar["StrOrPromise"] = _("Edit the news post")
-    saved_message: ClassVar["StrOrPromise"] = _("The news post was saved.")
+    add_title: ClassVar[StrOrPromise] = _("New post")
+    change_title: ClassVar[StrOrPromise] = _("Edit the news post")
+    saved_message: ClassVar[StrOrPromise] = _("The news post was saved.")
     # The kind's own fields in the form, beginning with its flag.
     form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which are shown only once the post has appeared.
@@ -64,7 +64,7 @@ class PostKind:
     english_form_fields: ClassVar[tuple[str, ...]] = ()
 
     @classmethod
-    def help_texts(cls, post: "Post") -> dict[str, str]:
+    def help_texts(cls, post: Post) -> dict[str, str]:
         """Return the hints that the kind's own form for `post` shows instead of the usual ones, as HTML by field."""
         return {}
 
@@ -74,7 +74,7 @@ class PostKind:
         return cls.form_fields
 
     @classmethod
-    def validate(cls, data: dict[str, Any], stored: "Post") -> dict[str, str]:
+    def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
         """Validate the form fields of this kind of post, and return error messages by field name.
 
         `data` is the form's cleaned data. `stored` is the post before the edit, and its row is locked. The method is
@@ -83,14 +83,14 @@ class PostKind:
         return {}
 
     @classmethod
-    def finish_cleaning(cls, form: "PostForm") -> None:
+    def finish_cleaning(cls, form: PostForm) -> None:
         """Let a subclass adjust the post form's cleaned data or ask for a confirmation. The default does nothing.
 
         It runs after all other validation.
         """
 
     @classmethod
-    def after_edit(cls, request: HttpRequest, post: "Post", before: "Post", *, has_changed: bool) -> None:
+    def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
         """Let a subclass react after a post is edited in the admin, such as by emailing. The default does nothing.
 
         `before` is the post as it was before the edit, and `has_changed` is whether the form changed anything.
@@ -101,11 +101,11 @@ class PostKind:
     # The section of the desk's bar, and the list in it, that the kind's posts belong to.
     desk_section: ClassVar[str] = "news"
     desk_list_url_name: ClassVar[str] = "admin:news_post_changelist"
-    desk_list_title: ClassVar["StrOrPromise"] = _("News")
+    desk_list_title: ClassVar[StrOrPromise] = _("News")
     # The value and the label of the kind's entry in the filter of the list of posts.
-    desk_filter: ClassVar["tuple[str, StrOrPromise] | None"] = None
+    desk_filter: ClassVar[tuple[str, StrOrPromise] | None] = None
     # The kind's steps by name. Each gets the URL `<pk>/<name>/` and the URL name `admin:news_post_<name>`.
-    steps: ClassVar["Mapping[str, type[Step]]"] = {}
+    steps: ClassVar[Mapping[str, type[Step]]] = {}
     # The template of the post's overview. Another one must extend this one.
     overview_template: ClassVar[str] = "admin/news/post/overview.html"
 
@@ -117,7 +117,7 @@ class PostKind:
         """Return the context that `overview_template` needs besides `post` and `tab`."""
         return {}
 
-    def details(self) -> "list[tuple[StrOrPromise, object]]":
+    def details(self) -> list[tuple[StrOrPromise, object]]:
         """Return the labels and values of the overview's card "Details". A pair with an empty value is not shown."""
         post = self.post
         published_on = ""
@@ -133,7 +133,7 @@ class PostKind:
             (_("Proposed by"), post.author),
         ]
 
-    def readers(self) -> "StrOrPromise":
+    def readers(self) -> StrOrPromise:
         if self.post.members_only:
             return _("Members only")
         return _("Everyone")
@@ -146,7 +146,7 @@ class PostKind:
 
     unpublishing_note = _("You can unpublish it at any time, but emails already sent cannot be recalled.")
     # The sentences that the coordinator reads before unpublishing the post.
-    unpublishing_effects: ClassVar["tuple[StrOrPromise, ...]"] = (
+    unpublishing_effects: ClassVar[tuple[StrOrPromise, ...]] = (
         _("It disappears from the site and the feed at once, and is a draft again; nothing of it is lost."),
         _("Emails about it that have not been sent yet will be cancelled."),
     )
@@ -174,7 +174,7 @@ class PostKind:
     template: ClassVar[str] = "news/detail.html"
     # The list that the post's page links to above its title, and that the menu highlights.
     list_url_name: ClassVar[str] = "news:list"
-    list_title: ClassVar["StrOrPromise"] = _("News")
+    list_title: ClassVar[StrOrPromise] = _("News")
     # Whether the post's page shows the publication date above its title.
     shows_date: ClassVar[bool] = False
     # The template of the post's tile in a list. Another one must extend this one.
@@ -184,7 +184,7 @@ class PostKind:
     facts_template: ClassVar[str] = ""
     panel_template: ClassVar[str] = ""
 
-    def panel_context(self, user: "User | AnonymousUser", person: "Respondent | None") -> dict[str, Any]:
+    def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the panel beside the post's text, such as an event's registration form.
 
         `person` identifies the logged-in user by email address, and is None for an anonymous visitor.
@@ -214,7 +214,7 @@ class PostKind:
         """
         return {}
 
-    def calendar_entry(self) -> "icalendar.Event | None":
+    def calendar_entry(self) -> icalendar.Event | None:
         """Return the post's entry in the public calendar, or None if it has none."""
         return None
 
@@ -240,7 +240,7 @@ class PostKind:
         """Return whether people who represent no member may be invited too."""
         return False
 
-    def matching_members(self) -> "QuerySet[Member] | None":
+    def matching_members(self) -> QuerySet[Member] | None:
         """Return the members to invite because their offers match the post, or None unless it is an open call."""
         return None
 
@@ -248,7 +248,7 @@ class PostKind:
         """Return the primary keys of the members that get no invitation because they have already responded."""
         return []
 
-    def asking_member(self) -> "Member | None":
+    def asking_member(self) -> Member | None:
         """Return the member that gets no invitation because it is the one that asks for responses, if there is one."""
         return None
 
@@ -256,7 +256,7 @@ class PostKind:
         """Return whether a guest with this email address may still open the members-only post by their emailed link."""
         return False
 
-    def respond(self, request: HttpRequest, person: "Respondent", afterwards: HttpResponseBase) -> HttpResponseBase:
+    def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which an invited person registers or answers. Plain news has none, and raises Http404.
 
         `afterwards` is the response to return on success.
@@ -294,7 +294,7 @@ def kind_flag_field_names() -> list[str]:
     return [kind.flag for kind in registered_kinds()]
 
 
-def kind_of(post: "Post") -> PostKind:
+def kind_of(post: Post) -> PostKind:
     """Return the object that supplies the post's behaviour as an event, a call for partners, a page or plain news.
 
     The post's flag decides. Database constraints refuse a post that has more than one.

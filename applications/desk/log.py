@@ -132,14 +132,14 @@ def describe_ballot_row(row: BallotHistory) -> Description | None:
     return _("%(what)s until %(day)s") % {"what": line.words, "day": until}, text
 
 
-def _history_row_metadata(row: "HistoryRow") -> dict[str, Any]:
+def _history_row_metadata(row: HistoryRow) -> dict[str, Any]:
     """Return the pghistory metadata of a history row, such as the name of the workflow action, its user and time."""
     if row.pgh_context is None:
         return {}
     return row.pgh_context.metadata
 
 
-def action_time(row: "HistoryRow") -> datetime:
+def action_time(row: HistoryRow) -> datetime:
     """Return when the action behind a history row happened: the time in its metadata, or else its timestamp."""
     recorded = _history_row_metadata(row).get("moment")
     if recorded:
@@ -147,7 +147,7 @@ def action_time(row: "HistoryRow") -> datetime:
     return row.pgh_created_at
 
 
-def _verb_wording_for_row(row: "HistoryRow") -> HistoryLine | None:
+def _verb_wording_for_row(row: HistoryRow) -> HistoryLine | None:
     """Return the `HistoryLine` (display wording) of the workflow action that wrote this history row.
 
     Return None if no known action wrote the row, or the action defines no wording.
@@ -188,7 +188,7 @@ def adapt_for_audit_log(describe: Callable[[Any], Description | None]) -> Callab
     The audit log also passes the previous row, and expects (sentence, list of field changes) or None.
     """
 
-    def log_line(row: "HistoryRow", _previous_row: "HistoryRow | None") -> Words | None:
+    def log_line(row: HistoryRow, _previous_row: HistoryRow | None) -> Words | None:
         """Return the row's description as one sentence, with an empty list of field changes."""
         description = describe(row)
         if description is None:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-def _application_count_figure(title: "StrOrPromise", field: str) -> Counted:
+def _application_count_figure(title: StrOrPromise, field: str) -> Counted:
     """Return a report figure that counts the applications whose date `field` lies in the reported period."""
 
     def count_between(first: date, last: date) -> int:

@@ -114,7 +114,7 @@ def _last_question_time(application: Application, person: User) -> datetime | No
 
 
 # The stages of the progress indicator on the status page.
-PROGRESS_STAGES: "dict[str, StrOrPromise]" = {
+PROGRESS_STAGES: dict[str, StrOrPromise] = {
     Status.SUBMITTED: _("Review"),
     Status.VOTING: _("Founders vote"),
     Status.APPROVED: _("Decision"),
@@ -215,7 +215,7 @@ def application_status_view(
     return render(request, "applications/detail.html", context, status=status)
 
 
-def progress_steps(standing: str, *, has_vote: bool = True) -> "list[tuple[StrOrPromise, str]]":
+def progress_steps(standing: str, *, has_vote: bool = True) -> list[tuple[StrOrPromise, str]]:
     """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
 
     The class is "is-done", "is-current" or empty. There are no stages if the application failed, or its member is not

@@ -41,7 +41,7 @@ class AttachmentField(UploadField[CheckedFile]):
 
     initial: Attachment
 
-    def __init__(self, attachment: Attachment, label: "StrOrPromise", hint: "StrOrPromise", accept: str) -> None:
+    def __init__(self, attachment: Attachment, label: StrOrPromise, hint: StrOrPromise, accept: str) -> None:
         too_much = _("These files are too large to send at once. Choose fewer or smaller ones, and save.")
         widget = _AttachmentInput({"accept": accept, "data-too-much": too_much})
         super().__init__(initial=attachment, label=label, help_text=hint, required=False, widget=widget)

@@ -128,7 +128,7 @@ class Ballot(models.Model):
     reason = LongTextField(_("why it was extended or reopened"), max_length=2000, blank=True)
     reminded_at = models.DateTimeField(_("reminded"), null=True, blank=True)
     called_at = models.DateTimeField(_("new voters called"), null=True, blank=True)
-    history: "ReverseManyToOneDescriptor[BallotHistory]"  # pghistory adds this relation.
+    history: ReverseManyToOneDescriptor[BallotHistory]  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("ballot")

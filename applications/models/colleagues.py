@@ -58,7 +58,7 @@ class ForApplication(Access):
             return _("%(person)s already has this role.") % {"person": person}
         return ""
 
-    def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+    def outcome(self, person: User) -> list[tuple[User, list[StrOrPromise]]]:
         """Return the role that `person` would have in the application if this invitation or request were accepted.
 
         The result is always a list of one pair: `person`, and a list with the role's label.
@@ -153,14 +153,14 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
         colleague.take_in(person)
         colleague.save()
 
-    def roles(self) -> "list[tuple[str, StrOrPromise]]":
+    def roles(self) -> list[tuple[str, StrOrPromise]]:
         return list(ColleagueRole.choices)
 
     def get_absolute_url(self) -> str:
         return reverse("applications:access-request", args=[self.pk])
 
     @classmethod
-    def waiting_for_coordinator(cls) -> "models.QuerySet[ApplicationAccessRequest]":
+    def waiting_for_coordinator(cls) -> models.QuerySet[ApplicationAccessRequest]:
         """Return the unanswered access requests that the coordinator must handle in the applicant's place.
 
         That is so if the applicant has not answered in time or has an inactive account. Only requests about open,

@@ -19,7 +19,7 @@ MinutesData = dict[str, Any]
 
 
 class MinutesQuerySet(models.QuerySet["Minutes"]):
-    def listed(self) -> "MinutesQuerySet":
+    def listed(self) -> MinutesQuerySet:
         """Return the minutes for a list, without loading their large PDF and content columns.
 
         Each is annotated with the PDF sizes in bytes, as `size_lt` and `size_en`.

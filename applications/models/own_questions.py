@@ -49,7 +49,7 @@ class FormQuestion(models.Model):
         return self.label
 
     @classmethod
-    def asked(cls) -> "models.QuerySet[FormQuestion]":
+    def asked(cls) -> models.QuerySet[FormQuestion]:
         return cls.objects.filter(is_asked=True)
 
     @property
@@ -79,7 +79,7 @@ class OwnAnswer(NamedTuple):
 
     question: FormQuestion
     value: str | bool = ""
-    files: "Sequence[Attachment]" = ()
+    files: Sequence[Attachment] = ()
     # In a draft, the question may have had other words when the answer was saved.
     is_for_other_words: bool = False
 
@@ -105,7 +105,7 @@ class OwnAnswersField(PlainInMigrations, models.JSONField):
         return "\n".join(f"{answer.question} – {answer.text}" for answer in load_answers(stored) if answer.text)
 
 
-def own_answers_of(application: "Application") -> list[OwnAnswer]:
+def own_answers_of(application: Application) -> list[OwnAnswer]:
     """Return an answer for each question. A draft has the current questions, and others those of their submission."""
     given = {answer.question.field_name: answer for answer in load_answers(application.own_answers)}
     questions = [answer.question for answer in given.values()]

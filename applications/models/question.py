@@ -89,7 +89,7 @@ class Question(MayBeExample, models.Model):
     is_example = models.BooleanField(_("example"), default=False)
     # The form carries this value, so that sending it twice opens one vote.
     token = models.UUIDField(default=uuid4, unique=True, editable=False)
-    history: "ReverseManyToOneDescriptor[QuestionHistory]"  # pghistory adds this relation.
+    history: ReverseManyToOneDescriptor[QuestionHistory]  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("written vote")
@@ -136,7 +136,7 @@ class Question(MayBeExample, models.Model):
         return self.status == self.Status.VOTING and not self.ballot.is_over
 
     @property
-    def next_vote(self) -> "Question | None":
+    def next_vote(self) -> Question | None:
         """The vote that corrects or repeats this one. An abandoned repetition does not count."""
         if self.status == self.Status.CANCELLED:
             return getattr(self, "correction", None)
@@ -145,7 +145,7 @@ class Question(MayBeExample, models.Model):
         return None
 
     @property
-    def documents(self) -> "models.QuerySet[QuestionFile]":
+    def documents(self) -> models.QuerySet[QuestionFile]:
         """The files that are voted on. A question that is asked again shares those of the first vote."""
         if self.repeats:
             return self.repeats.documents

@@ -108,7 +108,7 @@ class Revision(models.Model):
         return f"{self.application.reference}.pdf"
 
     @classmethod
-    def keep(cls, application: Application, *, is_correction: bool = False) -> "Revision":
+    def keep(cls, application: Application, *, is_correction: bool = False) -> Revision:
         """Save and return a snapshot of the application that is being submitted.
 
         If the application has an answer to the coordinator's question, the snapshot includes both, unless it is a
@@ -131,7 +131,7 @@ class Revision(models.Model):
             **clarification,
         )
 
-    def changes_since(self, earlier: "Revision") -> list[Change]:
+    def changes_since(self, earlier: Revision) -> list[Change]:
         """Return the differences in answers and attachments between an earlier revision and this one."""
         answers_before = {name: value for name, value in earlier.answers.items() if name in self.answers}
         answer_changes = diff_field_values(Application, answers_before, self.answers)

@@ -43,7 +43,7 @@ class AdmissionTerms(models.Model):
         return gettext("What an approved applicant must do")
 
     @classmethod
-    def current(cls) -> "AdmissionTerms":
+    def current(cls) -> AdmissionTerms:
         return cls.objects.first() or cls(pk=1)
 
     @property

@@ -121,7 +121,7 @@ class Vote(models.Model):
     objected_at = models.DateTimeField(_("founder objected"), null=True, blank=True)
     objection = LongTextField(_("objection"), max_length=2000, blank=True)
     cast_at = models.DateTimeField(_("cast"))
-    history: "ReverseManyToOneDescriptor[VoteHistory]"  # pghistory adds this relation.
+    history: ReverseManyToOneDescriptor[VoteHistory]  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("vote")

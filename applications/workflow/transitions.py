@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
-from typing import Any, ClassVar, Concatenate, Generic, ParamSpec, TypeVar, cast
+from typing import Any, ClassVar, Concatenate, cast
 
 import pghistory
 from django.core.exceptions import ValidationError
@@ -26,11 +26,6 @@ from applications.models import Application, Question, Status, Subject
 from applications.procedures import procedure_of
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, User
-
-S = TypeVar("S", bound=Subject)
-By = TypeVar("By", bound=User | None)
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
 class Actor(Enum):
@@ -60,7 +55,7 @@ class HistoryLine:
 
 
 @dataclass(frozen=True, eq=False)
-class Verb(Generic[S, By, P, R]):
+class Verb[S: Subject, By: User | None, **P, R]:
     """A workflow action created by `@verb`. It is called like the function that it wraps."""
 
     act: Callable[Concatenate[S, By, P], R]
@@ -175,7 +170,7 @@ BALLOT_SUBJECTS = (Application, Question)
 VERBS: dict[str, Verb[Any, Any, ..., Any]] = {}
 
 
-def verb(
+def verb[S: Subject, By: User | None, **P, R](
     actor: Actor,
     *,
     sources: tuple[Status, ...],

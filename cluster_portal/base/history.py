@@ -25,7 +25,7 @@ class HistoryEntry:
     """One entry in a record's history. `who` is None if no logged-in user made the change."""
 
     at: datetime
-    who: "User | None"
+    who: User | None
     is_first: bool
     changes: list[Change]
 
@@ -74,7 +74,7 @@ def tracked_field_names(model: Any) -> list[str]:
     return [field.name for field in model._meta.concrete_fields if field.name in tracked and field.editable]
 
 
-def acting_user_pk(row: "HistoryRow") -> int | None:
+def acting_user_pk(row: HistoryRow) -> int | None:
     """Return the primary key of the user who caused a history row, or None if no logged-in user did."""
     if not row.pgh_context:
         return None

@@ -53,7 +53,7 @@ def parse_pk(model: type[models.Model], text: str) -> Any:
         return None
 
 
-def desk_admin_for(model: type[models.Model]) -> "DeskAdmin":
+def desk_admin_for(model: type[models.Model]) -> DeskAdmin:
     model_admin = admin.site.get_model_admin(model)
     if not isinstance(model_admin, DeskAdmin):
         raise TypeError(f"The admin of {model.__name__} must be a DeskAdmin.")
@@ -77,20 +77,20 @@ class RecordSelect(AutocompleteSelect):
 class DeskAdmin(admin.ModelAdmin):
     """The base of the desk's model admins. It adds locking, history, saved filters, previews and steps."""
 
-    admin_site: "CoordinatorSite"
+    admin_site: CoordinatorSite
     form: type[EditForm] = EditForm
     # The `DeskArea` whose staff may view, add and change the records. If it is empty, only superusers may.
     area: str = ""
     # The section of the desk's navigation that the admin belongs to.
     section = ""
     # A short description for the list of settings (see `navigation.Page`).
-    purpose: "StrOrPromise" = ""
+    purpose: StrOrPromise = ""
     # Whether staff can add notes and tasks to the records.
     takes_notes = False
     # Titles are written out in full. Django would insert the model's name in the wrong Lithuanian case.
-    list_title: "StrOrPromise" = ""
-    add_title: "StrOrPromise" = ""
-    change_title: "StrOrPromise" = ""
+    list_title: StrOrPromise = ""
+    add_title: StrOrPromise = ""
+    change_title: StrOrPromise = ""
     list_per_page = 50
     # Counting the choices of every filter would take about thirty queries.
     show_facets = admin.ShowFacets.NEVER

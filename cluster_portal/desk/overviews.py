@@ -1,7 +1,5 @@
 """The base of the admins whose records open as an overview. Django's change form is behind its "Edit" button."""
 
-from typing import Generic, TypeVar
-
 from django.contrib.admin.views.main import ChangeList
 from django.db.models import Model
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -9,8 +7,6 @@ from django.urls import URLPattern
 
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Subject
-
-RecordT = TypeVar("RecordT", bound=Model)
 
 
 class OverviewChangeList(ChangeList):
@@ -20,7 +16,7 @@ class OverviewChangeList(ChangeList):
         return Subject(self.model, result.pk).url
 
 
-class AdminWithOverview(DeskAdmin, Generic[RecordT]):
+class AdminWithOverview[RecordT: Model](DeskAdmin):
     """An admin that serves each record's overview at `<pk>/`, under the URL name `admin:<app>_<model>_overview`.
 
     The rows of the list, saved forms, steps and `Subject.url` all lead to the overview.

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from django.core.paginator import Paginator
 from django.http import HttpRequest
@@ -13,11 +12,9 @@ ORPHANS = 10
 # The name of the page that has all rows.
 ALL = "all"
 
-RowT = TypeVar("RowT")
-
 
 @dataclass(frozen=True)
-class TablePage(Generic[RowT]):
+class TablePage[RowT]:
     """One page of a paginated table. The template `admin/components/table_pages.html` renders its page links."""
 
     rows: Sequence[RowT]
@@ -27,7 +24,7 @@ class TablePage(Generic[RowT]):
     numbers: Sequence[str] = ()
 
 
-def page_of_rows(
+def page_of_rows[RowT](
     request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT], int], size: int | None = None
 ) -> TablePage[RowT]:
     """Return the page that the query parameter `p` names, or else the one with the row whose `key` is in `row`."""

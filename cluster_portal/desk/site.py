@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 from functools import update_wrapper
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from urllib.parse import urldefrag
 
 from django.contrib import admin, messages
@@ -44,8 +44,7 @@ QUERY_LENGTH = 100
 # Redirects from Django's own admin pages to ours: {URL prefix below the desk's root: URL name of the target}.
 REDIRECTS: dict[str, str] = {}
 # Functions that take the site and return the URL patterns of pages outside the model admins (see `contents.py`).
-PAGES: list[Callable[["CoordinatorSite"], list[URLPattern]]] = []
-View = TypeVar("View", bound=Callable[..., HttpResponseBase])
+PAGES: list[Callable[[CoordinatorSite], list[URLPattern]]] = []
 
 
 def admin_of_view(view: object) -> DeskAdmin | None:
@@ -280,7 +279,9 @@ class CoordinatorSite(admin.AdminSite):
         """Redirect to the start page. The desk is organised by sections, not by Django apps."""
         return redirect("admin:index")
 
-    def admin_view(self, view: View, cacheable: bool = False, part_of: DeskAdmin | None = None) -> View:
+    def admin_view[View: Callable[..., HttpResponseBase]](
+        self, view: View, cacheable: bool = False, part_of: DeskAdmin | None = None
+    ) -> View:
         """Wrap a view with the admin's access checks, and run each POST in a transaction.
 
         A logged-in user who is not staff, or has no access to the view's model admin, gets 403 instead of another

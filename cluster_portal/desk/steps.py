@@ -5,7 +5,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from django import forms
 from django.contrib import messages
@@ -23,8 +23,6 @@ if TYPE_CHECKING:
     from cluster_portal.mail.outbox import Letter, Recipient
     from members.models import User
 
-RecordT = TypeVar("RecordT", bound=Model)
-
 
 class StepRefused(Exception):
     """The step cannot be taken now and nothing was changed. The message is shown to the user."""
@@ -37,31 +35,31 @@ class Preview:
     A step that sends emails gives either their `recipients` or, to show the full texts, the `letters`.
     """
 
-    sentences: "Sequence[StrOrPromise]"
-    recipients: "Sequence[Recipient]" = ()
-    letters: "Sequence[Letter]" = ()
+    sentences: Sequence[StrOrPromise]
+    recipients: Sequence[Recipient] = ()
+    letters: Sequence[Letter] = ()
 
     @property
-    def lines(self) -> "list[StrOrPromise]":
+    def lines(self) -> list[StrOrPromise]:
         return [collapse_doubled_quotes(sentence) for sentence in self.sentences]
 
     @property
-    def addressed(self) -> "list[Recipient]":
+    def addressed(self) -> list[Recipient]:
         """Return the recipients of all the emails in this preview (`letters`), each address once."""
         return list({to.email.lower(): to for letter in self.letters for to in letter.recipients}.values())
 
 
-class Step(OptimisticLockForm, Generic[RecordT]):
+class Step[RecordT: Model](OptimisticLockForm):
     """The base form for an action on one record. A step without fields is a plain confirmation.
 
     Subclasses set `title` and implement `preview` and `take`. Displaying the page must not write or lock anything.
     """
 
-    title: "StrOrPromise"
+    title: StrOrPromise
     # The label of the submit button. The title is used if this is empty.
-    button: "ClassVar[StrOrPromise]" = ""
+    button: ClassVar[StrOrPromise] = ""
     # The success message, for subclasses whose `take` returns a fixed one.
-    done: "ClassVar[StrOrPromise]"
+    done: ClassVar[StrOrPromise]
     stale = _("This page was out of date, so nothing was done. Check it and try again.")
     template: ClassVar[str] = "admin/step.html"
     # Whether the step cannot be undone. Its button is then styled as a warning.
@@ -91,7 +89,7 @@ class Step(OptimisticLockForm, Generic[RecordT]):
         """
 
     @classmethod
-    def title_for(cls, record: RecordT) -> "StrOrPromise":
+    def title_for(cls, record: RecordT) -> StrOrPromise:
         """Return the title of the page that confirms this action on the record. By default it is `cls.title`."""
         return cls.title
 
@@ -129,7 +127,7 @@ class Step(OptimisticLockForm, Generic[RecordT]):
         """
         raise NotImplementedError
 
-    def take(self, by: "User") -> "StrOrPromise":
+    def take(self, by: User) -> StrOrPromise:
         """Perform the form's action as the user `by`, and return the message to show. Subclasses must implement this.
 
         The form has been validated. Raise StepRefused if the action turns out to be impossible.

@@ -243,7 +243,7 @@ def shown_aspect_ratio(mark: str) -> float:
     try:
         _left, _top, width, height = map(float, view_box.replace(",", " ").split())
         return min(max(1, width / height), MAX_ASPECT_RATIO)
-    except (ValueError, ZeroDivisionError):
+    except ValueError, ZeroDivisionError:
         return 1
 
 

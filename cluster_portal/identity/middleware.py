@@ -1,7 +1,7 @@
 """Middleware that keeps the portal closed until the cluster has been set up."""
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.http.response import HttpResponseBase
@@ -16,11 +16,10 @@ OPEN_PREFIXES = ("account_", "mfa_")
 SET_UP_URL_NAMES = ("identity_set_up", "move-in", "login", "jsi18n")
 RETRY_AFTER_SECONDS = 3600
 
-View = TypeVar("View", bound=Callable)
 open_views: set[Callable] = set()
 
 
-def allow_before_setup(view: View) -> View:
+def allow_before_setup[View: Callable](view: View) -> View:
     """Decorate a view so that it works even before the portal has been set up, when other views answer 503."""
     open_views.add(view)
     return view

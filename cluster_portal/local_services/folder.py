@@ -34,7 +34,7 @@ def read_state(data_dir: Path) -> dict[str, Any]:
     """
     try:
         return json.loads((data_dir / "state.json").read_text())
-    except (FileNotFoundError, PermissionError, ValueError):
+    except FileNotFoundError, PermissionError, ValueError:
         return {}
 
 

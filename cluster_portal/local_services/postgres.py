@@ -139,5 +139,5 @@ def is_ready(data_dir: Path) -> bool:
     """Return whether the server accepts connections. Like pg_ctl, this reads line 8 of the server's PID file."""
     try:
         return (data_dir / "postgres/postmaster.pid").read_text().split("\n")[7].strip() == "ready"
-    except (FileNotFoundError, IndexError):
+    except FileNotFoundError, IndexError:
         return False

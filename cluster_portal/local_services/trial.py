@@ -44,7 +44,7 @@ def confirm_deleting_trial(data_dir: Path) -> None:
     print(f"{data_dir} holds the trial of your own cluster. Everything that you entered there will be lost.")
     try:
         answer = input("To delete it, type “delete”: ")
-    except (EOFError, KeyboardInterrupt):
+    except EOFError, KeyboardInterrupt:
         answer = ""
     if answer.strip().lower() != "delete":
         raise LocalServiceError("Nothing was removed.")

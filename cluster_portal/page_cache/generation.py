@@ -75,7 +75,7 @@ class Generation:
             if known and monotonic() < self.valid_until and _read_change_marks() == known[0]:
                 return known
             return self._refresh()
-        except (DatabaseError, InterfaceError):
+        except DatabaseError, InterfaceError:
             # If the database is down, the request's own queries report it.
             return None
 

@@ -12,7 +12,6 @@ import hashlib
 import re
 from collections.abc import Callable
 from functools import lru_cache
-from typing import TypeVar
 
 import brotli
 from django.conf import settings
@@ -26,7 +25,6 @@ from cluster_portal.base.requests import messages
 from cluster_portal.page_cache import generation
 from cluster_portal.page_cache.parts import use_cached_parts
 
-View = TypeVar("View", bound=Callable)
 # Larger pages are not cached.
 PAGE_BYTES_MAX = 512 * 1024
 # This estimates the memory that an entry needs besides its body, for its key, headers and Python objects.
@@ -44,7 +42,7 @@ ENCODE = {
 }
 
 
-def public_page(*parameters: str) -> Callable[[View], View]:
+def public_page[View: Callable](*parameters: str) -> Callable[[View], View]:
     """Return a decorator that lets the page cache store a view's responses to anonymous visitors.
 
     The response must depend only on the URL, the language and the public content. `parameters` are the query parameters

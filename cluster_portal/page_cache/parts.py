@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import ParamSpec, TypeVar
 
 from django.db import connection
 from django.utils import timezone
@@ -17,15 +16,13 @@ from django.utils.translation import get_language
 
 from cluster_portal.page_cache import generation
 
-Parameters = ParamSpec("Parameters")
-Result = TypeVar("Result")
 # This estimates the memory that a part needs besides its pickled value, for its key.
 KEY_BYTES = 1024
 # The generation that was read at the start of the current request. It is None where no part may be cached.
 _request_generation: ContextVar[generation.Value] = ContextVar("generation of the request", default=None)
 
 
-def cached_part(make: Callable[Parameters, Result]) -> Callable[Parameters, Result]:
+def cached_part[**Parameters, Result](make: Callable[Parameters, Result]) -> Callable[Parameters, Result]:
     """Decorate a function so that its result is cached until the public content changes.
 
     The result may depend only on the arguments, the language, today's date, the tables that have the trigger

@@ -101,7 +101,7 @@ def search(request: HttpRequest) -> HttpResponse:
     )
 
 
-def _page_of_matching_posts(posts: PostQuerySet, words: list[str], number: str | None) -> "Page[Post]":
+def _page_of_matching_posts(posts: PostQuerySet, words: list[str], number: str | None) -> Page[Post]:
     return Paginator(posts.search_words(words), FOUND_SHOWN).get_page(number)
 
 

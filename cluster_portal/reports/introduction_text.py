@@ -80,7 +80,7 @@ class TextBlock:
 
     tag: str
     runs: list[TextRun] = field(default_factory=list)
-    items: "list[list[TextBlock]]" = field(default_factory=list)
+    items: list[list[TextBlock]] = field(default_factory=list)
     start: int = 1
 
 

@@ -149,7 +149,7 @@ def undo_change_view(request: HttpRequest, token: str) -> HttpResponse:
     """
     try:
         change = AccountChange.objects.get(pk=signer.unsign_object(token))
-    except (signing.BadSignature, AccountChange.DoesNotExist):
+    except signing.BadSignature, AccountChange.DoesNotExist:
         why = describe_unusable_link(request, token)
         return render(request, "members/stop_change.html", {"why": why}, status=404)
     # An owner who lost the account may have created a new one with the old address, and be logged in to that.

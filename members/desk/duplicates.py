@@ -1,6 +1,6 @@
 """Finding records that may be the same organisation, so that staff do not admit it twice."""
 
-from typing import TypeVar, cast
+from typing import cast
 
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db.models import Q, QuerySet
@@ -10,7 +10,6 @@ from django.utils.translation import gettext as _
 from cluster_portal.country.lt.search import domain_expression, domain_of_url_or_email
 from members.models import Organisation
 
-Record = TypeVar("Record", bound=Organisation)
 SIMILAR_NAME_THRESHOLD = 0.6  # The trigram similarity at which two names count as similar.
 MAX_RESULTS = 50
 FIELDS_WITH_DOMAIN = ("website", "contact_email", "email")
@@ -53,7 +52,7 @@ SHARED_DOMAINS = frozenset(
 )
 
 
-def find_possible_duplicates(
+def find_possible_duplicates[Record: Organisation](
     records: QuerySet[Record], organisation: Organisation, besides: Q | None = None
 ) -> list[tuple[Record, list[str]]]:
     """Return the `records` (members or applications) that may be duplicates of `organisation`.

@@ -46,7 +46,7 @@ class LackingFilter(admin.SimpleListFilter):
     title = _("lacks")
     parameter_name = "lacks"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         return list(LACKS.items())
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
@@ -62,7 +62,7 @@ class DriftingFilter(admin.SimpleListFilter):
     title = _("involvement")
     parameter_name = "involvement"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         return [("none", _("no activity or contact in 6 months"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
@@ -177,7 +177,7 @@ class RoleFilter(admin.SimpleListFilter):
     title = _("role")
     parameter_name = "role"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         return [*Representative.Role.choices, ("none", _("no role"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
@@ -194,7 +194,7 @@ class LastLogInFilter(admin.SimpleListFilter):
     title = _("last log-in")
     parameter_name = "last_log_in"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         return [("month", _("in the last 30 days")), ("year", _("more than a year ago")), ("never", _("never"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:

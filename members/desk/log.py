@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 Describer = Callable[[Any, Any], Words]
 
 
-def _make_message_describer(message: "StrOrPromise", **placeholders: Callable[[Any], object]) -> Describer:
+def _make_message_describer(message: StrOrPromise, **placeholders: Callable[[Any], object]) -> Describer:
     """Return a function that turns a database row into audit log text by filling in `message`.
 
     Each keyword argument is a function that computes the placeholder of that name from the row.
@@ -152,10 +152,10 @@ def invitation_and_request_trails(
     """
     about = {organisation: "organisation"}
 
-    def invitation_text(message: "StrOrPromise") -> Describer:
+    def invitation_text(message: StrOrPromise) -> Describer:
         return _make_message_describer(message, who=str, role=lambda invitation: invitation.get_role_display())
 
-    def request_text(message: "StrOrPromise") -> Describer:
+    def request_text(message: StrOrPromise) -> Describer:
         return _make_message_describer(
             message, who=lambda request: request.person, role=lambda request: request.get_role_display()
         )

@@ -26,7 +26,7 @@ def phone_field() -> forms.Field:
     return _field_like("contact_phone", _("Phone (optional)"))
 
 
-def _field_like(name: str, label: "StrOrPromise") -> forms.Field:
+def _field_like(name: str, label: StrOrPromise) -> forms.Field:
     field = forms.fields_for_model(Member, [name], help_texts={name: ""})[name]
     field.label = label
     # The browser would offer the details of the user who is typing.

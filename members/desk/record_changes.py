@@ -79,7 +79,7 @@ class DecideRecordChange(Step):
             ]
         )
 
-    def take(self, by: User) -> "StrOrPromise":
+    def take(self, by: User) -> StrOrPromise:
         """Accept or refuse the requested change to the member's data, and return the success message.
 
         Accepting saves the new values. Either way, the answer is emailed to the requester and the member's main

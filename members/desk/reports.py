@@ -207,7 +207,7 @@ def _growth_chart(last_year: int, coverage: Coverage) -> BarChart | None:
 
 
 def _define_member_count(
-    title: "StrOrPromise", members_between: Callable[[date, date], QuerySet[Member]], list_query: str
+    title: StrOrPromise, members_between: Callable[[date, date], QuerySet[Member]], list_query: str
 ) -> Counted:
     """Define a count of members that appears in both the monthly email and the yearly report.
 

@@ -75,7 +75,7 @@ class DirectoryQuery:
     LISTS = ("group", "area", "kind", "role", "county", "municipality", "offers", "seeks")
 
     @classmethod
-    def from_params(cls, params: QueryDict) -> "DirectoryQuery":
+    def from_params(cls, params: QueryDict) -> DirectoryQuery:
         lists = {name: params.getlist(name) for name in cls.LISTS}
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
 

@@ -38,7 +38,7 @@ class ShownTag(NamedTuple):
             html = format_html("{} ({})", html, self.note)
         return html
 
-    def with_reason(self, reason: str) -> "ShownTag":
+    def with_reason(self, reason: str) -> ShownTag:
         """Return the tag with `reason` added to its note. The reason names what a search or a partner matched."""
         if not reason:
             return self

@@ -86,7 +86,7 @@ def create_example_fees(members: Mapping[str, Member], coordinator: User) -> Non
     ledger.record_payments(books.payments)
 
 
-def _create_last_years_fees(books: "ExampleLedger", members: Mapping[str, Member]) -> None:
+def _create_last_years_fees(books: ExampleLedger, members: Mapping[str, Member]) -> None:
     """Create last year's fees, which are all settled."""
     year = books.today.year - 1
     earlier = [member for slug, member in members.items() if slug != NEWCOMER]
@@ -99,7 +99,7 @@ def _create_last_years_fees(books: "ExampleLedger", members: Mapping[str, Member
             books.add_bank_payment(books.issue_notice(fee))
 
 
-def _create_this_years_fees(books: "ExampleLedger", members: Mapping[str, Member]) -> None:
+def _create_this_years_fees(books: ExampleLedger, members: Mapping[str, Member]) -> None:
     """Create this year's fees in every state, and a debt from before last year."""
     year = books.today.year
     yearly = {}

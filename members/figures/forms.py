@@ -48,7 +48,7 @@ class EmployeesField(forms.Field):
         return int(number)
 
 
-def _amount_field(label: "StrOrPromise") -> AmountField:
+def _amount_field(label: StrOrPromise) -> AmountField:
     """Return an optional field for an amount as large as a company's turnover."""
     invalid = gettext_lazy("Enter the whole amount in euros, such as 1,200,000.")
     return AmountField(label=label, max_digits=14, required=False, error_messages={"invalid": invalid})

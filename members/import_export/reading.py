@@ -149,7 +149,7 @@ class SheetTable:
             index = self.column_keys.index(NAME_KEY)
         return {cells[index].casefold() for _line, cells in self.rows if len(cells) > index}
 
-    def has_compatible_columns(self, main: "SheetTable") -> bool:
+    def has_compatible_columns(self, main: SheetTable) -> bool:
         """Return whether this table's columns are compatible with those of `main`, so that both may be one list.
 
         They are compatible if they are the same. Otherwise both tables need a name column, every column of this table
@@ -166,7 +166,7 @@ class SheetTable:
             return False
         return known <= main_known or known >= main_known
 
-    def has_mostly_same_members(self, main: "SheetTable") -> bool:
+    def has_mostly_same_members(self, main: SheetTable) -> bool:
         """Return whether this table and the main one list mostly the same members, as last year's list would."""
         common = self.member_names & main.member_names
         smaller_size = min(len(self.member_names), len(main.member_names))

@@ -94,7 +94,7 @@ def _is_xls_or_xlsx(content: bytes) -> bool:
         return {"content.xml", "xl/workbook.bin"}.isdisjoint(book.namelist())
 
 
-def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
+def read_sheet(sheet: CalamineSheet, errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
     """Return `{row number: cell texts}` for the sheet's non-empty rows.
 
     `errors` has the (row, column) positions of failed formulas. An empty cell at such a position becomes "#N/A". A
@@ -120,7 +120,7 @@ def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, col
     return rows
 
 
-def _fill_merged_cells(sheet: "CalamineSheet", rows: dict[int, list[str]]) -> None:
+def _fill_merged_cells(sheet: CalamineSheet, rows: dict[int, list[str]]) -> None:
     """Copy the text of each merged cell into all the rows that it spans. A workbook stores it only in the first."""
     _first_row, first_column = sheet.start or (0, 0)
     last_number = max(rows, default=0)

@@ -66,7 +66,7 @@ def _try_to_check(mails: QuerySet[OutgoingMail]) -> bool:
     """Return whether the check ran without an error. A database that fails is no email's fault, so that is raised."""
     try:
         _recall_unjustified(mails)
-    except (InterfaceError, OperationalError):
+    except InterfaceError, OperationalError:
         raise
     except Exception:
         logger.exception("unsent emails could not be checked")

@@ -55,7 +55,7 @@ class FeeQuerySet(models.QuerySet["Fee"]):
 class _OfRealMembers(models.Manager["Fee"]):
     """A manager that excludes the fees of records that were entered by mistake, as `Member.objects` does."""
 
-    def get_queryset(self) -> models.QuerySet["Fee"]:
+    def get_queryset(self) -> models.QuerySet[Fee]:
         return super().get_queryset().exclude(member__status=Member.Status.MISTAKE)
 
 
@@ -104,7 +104,7 @@ class Fee(models.Model):
 
     objects = FeeManager()
     # pghistory adds this manager of the fee's history rows.
-    events: "ReverseManyToOneDescriptor[FeeEvent]"
+    events: ReverseManyToOneDescriptor[FeeEvent]
 
     class Meta:
         verbose_name = _("fee")
@@ -148,7 +148,7 @@ class Fee(models.Model):
         return self.deferred_until is not None and self.deferred_until >= timezone.localdate()
 
     @property
-    def state(self) -> "Fee.Standing":
+    def state(self) -> Fee.Standing:
         """Return how the fee stands today. A fee that is paid in part has the state of the rest."""
         if not self.amount:
             return Fee.Standing.WAIVED
@@ -161,7 +161,7 @@ class Fee(models.Model):
         return Fee.Standing.DUE
 
     @property
-    def notice(self) -> "PaymentNotice | None":
+    def notice(self) -> PaymentNotice | None:
         """Return the latest notice, which replaces the earlier ones. For many fees, prefetch `notices`."""
         return max(self.notices.all(), key=lambda notice: notice.pk, default=None)
 

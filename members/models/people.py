@@ -31,14 +31,14 @@ SIGNIFICANT_DIGITS = 8
 class UserManager(BaseUserManager["User"]):
     """Creates and finds users, who are identified by their email address in lower case."""
 
-    def create_user(self, email: str, password: str | None = None, **fields: Any) -> "User":
+    def create_user(self, email: str, password: str | None = None, **fields: Any) -> User:
         user = self.model(email=email.lower(), **fields)
         user.set_password(password)
         user.save(using=self._db)
         return user
 
     @transaction.atomic
-    def create_superuser(self, email: str, password: str | None = None, **fields: Any) -> "User":
+    def create_superuser(self, email: str, password: str | None = None, **fields: Any) -> User:
         """Create a superuser whose email address counts as verified, since there may be no mail server yet."""
         # allauth's models are loaded after ours, so this import cannot be at the top of the module.
         from allauth.account.models import EmailAddress
@@ -47,7 +47,7 @@ class UserManager(BaseUserManager["User"]):
         EmailAddress.objects.create(user=user, email=user.email, verified=True, primary=True)
         return user
 
-    def sought(self, text: str) -> QuerySet["User"]:
+    def sought(self, text: str) -> QuerySet[User]:
         """Return the people whose name, email address or phone number contains the text of a search at the desk.
 
         People whose data were erased are left out.
@@ -162,7 +162,7 @@ class User(AbstractBaseUser, PermissionsMixin):
         return gettext("%(work)s, until %(day)s") % {"work": work, "day": short_date(self.desk_until)}
 
     @property
-    def successor_at_desk(self) -> "User | None":
+    def successor_at_desk(self) -> User | None:
         """Return the person to whom this one has handed over, if that person still works at the desk."""
         if self.successor and is_coordinator(self.successor):
             return self.successor

@@ -120,7 +120,7 @@ class MembershipStep(models.Model):
         return self.label
 
     @classmethod
-    def ending_in_force(cls, member: Member) -> "MembershipStep | None":
+    def ending_in_force(cls, member: Member) -> MembershipStep | None:
         """Return the step that ended a former member's membership. Of several on one day, the last counts."""
         if member.status != Member.Status.FORMER:
             return None
@@ -130,7 +130,7 @@ class MembershipStep(models.Model):
         return member.steps.filter(kind=cls.Kind.END, day=last.day).first()
 
     @classmethod
-    def undone_steps_after_day(cls, member: Member, day: date) -> list["MembershipStep"]:
+    def undone_steps_after_day(cls, member: Member, day: date) -> list[MembershipStep]:
         """Return the last endings and readmissions after `day` that undo each other on one day, the latest first."""
         undone = []
         later = list(member.steps.filter(kind__in=cls.OF_STATUS, day__gt=day))
@@ -141,7 +141,7 @@ class MembershipStep(models.Model):
         return undone
 
     @classmethod
-    def last_effective_status_change(cls, member: Member) -> "MembershipStep | None":
+    def last_effective_status_change(cls, member: Member) -> MembershipStep | None:
         """Return the member's last change of status that has not been undone."""
         undone_pks = [step.pk for step in cls.undone_steps_after_day(member, date.min)]
         return member.steps.filter(kind__in=cls.OF_STATUS).exclude(pk__in=undone_pks).first()

@@ -41,7 +41,7 @@ class FeeSettings(models.Model):
     # The last day to whose end a saved statement of this account reaches.
     statement_until = models.DateField(null=True, editable=False, validators=[day_until_now])
     # pghistory adds this manager of the history rows.
-    events: "ReverseManyToOneDescriptor[FeeSettingsEvent]"
+    events: ReverseManyToOneDescriptor[FeeSettingsEvent]
 
     class Meta:
         verbose_name = _("settings of fees")
@@ -55,7 +55,7 @@ class FeeSettings(models.Model):
         return gettext("Fees")
 
     @classmethod
-    def current(cls) -> "FeeSettings | None":
+    def current(cls) -> FeeSettings | None:
         """Return the settings, or None if the cluster charges no fees."""
         return cls.objects.first()
 
@@ -86,7 +86,7 @@ class FeeClass(models.Model):
     # The class applies from this number of employees up to the next class's. Without it, the class is chosen by hand.
     from_employees = models.PositiveIntegerField(_("from this many employees"), null=True, blank=True)
     # pghistory adds this manager of the history rows.
-    events: "ReverseManyToOneDescriptor[FeeClassEvent]"
+    events: ReverseManyToOneDescriptor[FeeClassEvent]
 
     name = Bilingual()
 

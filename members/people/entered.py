@@ -39,7 +39,7 @@ class EnteredPerson:
         return self.name or self.email or self.phone
 
     @classmethod
-    def find(cls, email: str, name: str = "", phone: str = "") -> "EnteredPerson":
+    def find(cls, email: str, name: str = "", phone: str = "") -> EnteredPerson:
         """Look up the address. An account supplies its primary address, and its name if none was entered.
 
         Raises ValidationError if the account is closed.

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 TOO_MANY_EMAILS = gettext_lazy("This address has been sent too many emails. Please try again in an hour.")
 
 
-def set_role_choices(form: forms.BaseForm, roles: "Iterable[tuple[str, StrOrPromise]]") -> None:
+def set_role_choices(form: forms.BaseForm, roles: Iterable[tuple[str, StrOrPromise]]) -> None:
     field = cast(forms.ChoiceField, form.fields["role"])
     field.choices = list(roles)
     field.required = True

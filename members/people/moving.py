@@ -18,7 +18,7 @@ intruder can change everything else about an account. It also returns what the a
 """
 
 from collections.abc import Collection
-from typing import Generic, TypedDict, TypeVar
+from typing import TypedDict
 
 from django.db import models, transaction
 from django.db.models import QuerySet
@@ -31,7 +31,6 @@ from cluster_portal.mail.moving_choices import SavedChoice, merge_choices, resto
 from members.models import AccountChange, User
 from members.staff_tasks import add_task
 
-Row = TypeVar("Row", bound=models.Model)
 TASK = _("Check who reads %(email)s. %(person)s has moved to another address, but this one is still in use: %(names)s.")
 
 
@@ -56,7 +55,7 @@ class MoveRecord(TypedDict):
     is_shared: bool | None
 
 
-class AddressedTable(Generic[Row]):
+class AddressedTable[Row: models.Model]:
     """A table whose rows belong to an email address, and follow an account that changes its address."""
 
     model: type[Row]

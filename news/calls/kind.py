@@ -59,7 +59,7 @@ class CallKind(PostKind):
         return validation.call_field_errors(data, stored)
 
     @classmethod
-    def finish_cleaning(cls, form: "PostForm") -> None:
+    def finish_cleaning(cls, form: PostForm) -> None:
         """Update `is_closed_early` in the form's cleaned data, if the call's last day has not passed.
 
         Writing the call's outcome closes it. Changing the last day reopens a call that was closed early.
@@ -88,7 +88,7 @@ class CallKind(PostKind):
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
         return overview.overview_context(request, self.post)
 
-    def details(self) -> "list[tuple[StrOrPromise, object]]":
+    def details(self) -> list[tuple[StrOrPromise, object]]:
         post = self.post
         who_reads = _("The coordinator only")
         has_author = post.acting_author() is not None

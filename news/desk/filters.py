@@ -30,7 +30,7 @@ class StateFilter(admin.SimpleListFilter):
     title = _("status")
     parameter_name = "state"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> "list[tuple[str, StrOrPromise]]":
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         kinds = [kind.desk_filter for kind in registered_kinds() if kind.desk_filter]
         return [
             ("draft", _("draft")),
@@ -41,7 +41,7 @@ class StateFilter(admin.SimpleListFilter):
             ("projects", _("joint projects")),
         ]
 
-    def choices(self, changelist: ChangeList) -> "Iterator[_ListFilterChoices]":
+    def choices(self, changelist: ChangeList) -> Iterator[_ListFilterChoices]:
         """Name the first choice "News" instead of "All", because it leaves out events and calls."""
         unfiltered, *others = super().choices(changelist)
         unfiltered["display"] = str(NewsKind.desk_list_title)

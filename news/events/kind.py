@@ -74,7 +74,7 @@ class EventKind(PostKind):
         return validation.event_field_errors(data, stored)
 
     @classmethod
-    def finish_cleaning(cls, form: "PostForm") -> None:
+    def finish_cleaning(cls, form: PostForm) -> None:
         """Ask for a confirmation if other members would be invited, or a postponed event would stay closed."""
         if form.cleaned_data.get("invited_area"):
             # An earlier event's waiting list may have people from outside the group.
@@ -119,7 +119,7 @@ class EventKind(PostKind):
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
         return overview.overview_context(request, self.post)
 
-    def details(self) -> "list[tuple[StrOrPromise, object]]":
+    def details(self) -> list[tuple[StrOrPromise, object]]:
         post = self.post
         who_may_come = _("Members only")
         if post.admits_guests:

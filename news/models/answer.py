@@ -12,11 +12,11 @@ ANSWER_LENGTH = 500
 
 
 class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):
-    def standing(self) -> "CallAnswerQuerySet":
+    def standing(self) -> CallAnswerQuerySet:
         """Return the answers that have not been withdrawn."""
         return self.filter(is_withdrawn=False)
 
-    def for_author(self) -> "CallAnswerQuerySet":
+    def for_author(self) -> CallAnswerQuerySet:
         """Return the standing answers of active members that the person who proposed the call may read."""
         return self.standing().filter(is_for_author=True, member__status=Member.Status.ACTIVE)
 

@@ -14,14 +14,14 @@ from cluster_portal.country.lt.search import Found, text_array_expression
 
 
 class DocumentQuerySet(models.QuerySet):
-    def newest_first(self) -> "DocumentQuerySet":
+    def newest_first(self) -> DocumentQuerySet:
         """Order the files by the time from which readers could open them, which is annotated as `shared_at`.
 
         Minutes are often attached to a post that was published weeks before, and a scheduled post has its files early.
         """
         return self.annotate(shared_at=Greatest("uploaded_at", "post__published_at")).order_by("-shared_at", "-pk")
 
-    def named(self, words: list[str]) -> "DocumentQuerySet":
+    def named(self, words: list[str]) -> DocumentQuerySet:
         """Return the files whose names contain all the search words. An empty list matches no files.
 
         Words are compared as in the search for posts and members, and any punctuation in a name separates them.

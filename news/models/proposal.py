@@ -23,15 +23,15 @@ NOTE_LENGTH = 1000
 
 
 class ProposalQuerySet(models.QuerySet["Proposal"]):
-    def waiting(self) -> "ProposalQuerySet":
+    def waiting(self) -> ProposalQuerySet:
         """Return the proposals on which the coordinator has not decided yet."""
         return self.filter(returned_at=None)
 
-    def to_decide(self) -> "ProposalQuerySet":
+    def to_decide(self) -> ProposalQuerySet:
         """Return the waiting proposals of active members. Those of a suspended one come back when it is active."""
         return self.waiting().filter(member__status=Member.Status.ACTIVE)
 
-    def returned(self) -> "ProposalQuerySet":
+    def returned(self) -> ProposalQuerySet:
         return self.exclude(returned_at=None)
 
 

@@ -15,22 +15,22 @@ NAME_LENGTH = 100
 
 
 class RegistrationQuerySet(models.QuerySet["Registration"]):
-    def active(self) -> "RegistrationQuerySet":
+    def active(self) -> RegistrationQuerySet:
         """Return the registrations that have a confirmed place or are on the waiting list."""
         return self.filter(status__in=[Registration.State.COMING, Registration.State.WAITING])
 
-    def coming(self) -> "RegistrationQuerySet":
+    def coming(self) -> RegistrationQuerySet:
         """Return the registrations that have a confirmed place."""
         return self.filter(status=Registration.State.COMING)
 
-    def waiting(self) -> "RegistrationQuerySet":
+    def waiting(self) -> RegistrationQuerySet:
         return self.filter(status=Registration.State.WAITING)
 
-    def participants(self) -> "RegistrationQuerySet":
+    def participants(self) -> RegistrationQuerySet:
         """Return the registrations of the people who have a place, and of those who attended without one."""
         return self.listed().exclude(status=Registration.State.WAITING, attended=False)
 
-    def listed(self) -> "RegistrationQuerySet":
+    def listed(self) -> RegistrationQuerySet:
         """Return all registrations that have not been cancelled."""
         return self.exclude(status=Registration.State.CANCELLED)
 

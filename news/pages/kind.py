@@ -34,7 +34,7 @@ class PageKind(PostKind):
     english_form_fields = ("short_title_en",)
 
     @classmethod
-    def help_texts(cls, post: "Post") -> dict[str, str]:
+    def help_texts(cls, post: Post) -> dict[str, str]:
         return {
             "summary_lt": gettext("Optional. Shown below the title and in search results."),
             "members_only": gettext("Only members’ representatives see the page and the link to it, after logging in."),
@@ -53,7 +53,7 @@ class PageKind(PostKind):
     desk_list_title = _("Pages")
     overview_template = "admin/news/page/overview.html"
 
-    def details(self) -> "list[tuple[StrOrPromise, object]]":
+    def details(self) -> list[tuple[StrOrPromise, object]]:
         post = self.post
         # The overview leaves out empty values, and would take the number 0 for one.
         position = ""
@@ -115,7 +115,7 @@ class PageKind(PostKind):
         return [web_page, schema_org.breadcrumbs_json_ld((post.title, ""))]
 
 
-def _menu_position_help_text(post: "Post") -> str:
+def _menu_position_help_text(post: Post) -> str:
     """Return the HTML that explains the position, and lists the numbers of the other pages in the menu and footer."""
     sentences = [gettext("Lower numbers come first, starting from 0. With equal numbers, the older page is first.")]
     others = type(post).objects.pages().exclude(pk=post.pk).exclude(position=None)

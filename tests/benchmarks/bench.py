@@ -125,7 +125,7 @@ class Bench:
         self.prepared: dict[str, str] = {}
         self.began = monotonic()
 
-    def __enter__(self) -> "Bench":
+    def __enter__(self) -> Bench:
         (self.folder / "data" / "static").mkdir(parents=True)
         self.services.start()
         return self

@@ -28,7 +28,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
         yield from queueing(room, bench.effort)
 
 
-def delivering(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
+def delivering(room: Mailroom, effort: Effort) -> Iterator[Figure]:
     """Yield the delivery rate and the connection count, and how a worker's memory has grown over all those emails."""
     mails, many = effort.delivered
     before = room.memory()
@@ -50,7 +50,7 @@ def delivering(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
     )
 
 
-def queueing(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
+def queueing(room: Mailroom, effort: Effort) -> Iterator[Figure]:
     """Yield the time that it takes to queue an email, for each number of recipients."""
     for recipients in effort.queued:
         rounds = effort.rounds
@@ -76,7 +76,7 @@ class Mailroom:
         self.environment = bench.environment(f"members_{bench.effort.small}", EMAIL_URL=f"smtp://127.0.0.1:{self.port}")
         self.children: list[Child] = []
 
-    def __enter__(self) -> "Mailroom":
+    def __enter__(self) -> Mailroom:
         self.django = subprocess.Popen(
             [sys.executable, "-m", "tests.benchmarks.mail_work"],
             cwd=ROOT,

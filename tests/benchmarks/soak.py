@@ -81,7 +81,7 @@ class Portal:
         self.memory: list[dict[int, float]] = []
         self.connections: list[int] = []
 
-    def __enter__(self) -> "Portal":
+    def __enter__(self) -> Portal:
         worker = self.children[2].log
         wait_until(
             lambda: not port_is_free(self.port) and " ready." in worker.read_text(), self.children, 120, "the portal"

@@ -261,7 +261,7 @@ class Site(BaseHTTPRequestHandler):
         "/broken": (b"whole", {"Content-Length": "9"}),
     }
 
-    server: "SiteServer"
+    server: SiteServer
 
     def do_GET(self):
         self.server.asked.append(self.path)

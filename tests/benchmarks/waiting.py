@@ -143,6 +143,6 @@ def memory_of_tree(pid: int) -> float:
     try:
         summary = Path(f"/proc/{pid}/smaps_rollup").read_text()
         children = children_of(pid)
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return 0  # A database connection has just ended.
     return int(summary.split("Pss:")[1].split()[0]) / 1024 + sum(map(memory_of_tree, children))

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 class Host(BaseHTTPRequestHandler):
     """Serves a third-party page that contains the snippet and has its own content security policy."""
 
-    server: "HostServer"
+    server: HostServer
 
     def do_GET(self):
         body = f"<!DOCTYPE html><title>Host</title>{self.server.snippet}".encode()

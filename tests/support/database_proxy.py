@@ -19,7 +19,7 @@ class Relay:
         self.target = url
         self.url = urlsplit(url)._replace(netloc=f"{urlsplit(url).username}@", query=f"host={folder}").geturl()
 
-    def __enter__(self) -> "Relay":
+    def __enter__(self) -> Relay:
         # This is imported late so that the proxy process does not load everything that `tests.support.processes` needs.
         from tests.support.processes import eventually
 

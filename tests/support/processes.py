@@ -16,7 +16,7 @@ from email import message_from_bytes, policy
 from email.message import EmailMessage
 from http.client import HTTPConnection
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 from weakref import WeakSet
 
@@ -29,8 +29,6 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from deploy.commands import procfile_command
 from tests.support import logs
-
-T = TypeVar("T")
 
 
 class Inbox:
@@ -273,7 +271,7 @@ def eventually(condition, seconds: float = 90):
     return value
 
 
-def after(first: Callable[[], Any], second: Callable[[], T], then: Callable[[], Any] = lambda: None) -> T:
+def after[T](first: Callable[[], Any], second: Callable[[], T], then: Callable[[], Any] = lambda: None) -> T:
     """Run `second` on another connection after `first` has run but before it commits, and return its result.
 
     `then` is called before the commit, once `second` is waiting for a lock or has finished.

@@ -25,7 +25,7 @@ class ApplicationStep(Step[Application]):
 
     verb: ClassVar[Verb[Any, Any, ..., Any]]
     # Titles that replace `title` when the application has a certain status.
-    title_in: "ClassVar[Mapping[str, StrOrPromise]]" = {}
+    title_in: ClassVar[Mapping[str, StrOrPromise]] = {}
     # Whether the overview lists the step under "More".
     is_rare: ClassVar[bool] = False
     # Whether a vote that arrives while the step's page is open makes that page stale.
@@ -34,7 +34,7 @@ class ApplicationStep(Step[Application]):
     usual_in: ClassVar[tuple[Status, ...]] = ()
 
     @classmethod
-    def title_for(cls, application: Application) -> "StrOrPromise":
+    def title_for(cls, application: Application) -> StrOrPromise:
         """Return the title of this action's button and page. Some actions have another title in certain statuses."""
         return cls.title_in.get(application.status, cls.title)
 
@@ -89,13 +89,13 @@ class ApplicationStep(Step[Application]):
             return None
         return self.fields[name].to_python(self[name].value())
 
-    def take(self, by: User) -> "StrOrPromise":
+    def take(self, by: User) -> StrOrPromise:
         self.verb(self.record, by, **self.cleaned_data)
         return self.done
 
 
 def textarea_field(
-    label: "StrOrPromise", help_text: "StrOrPromise", max_length: int = 5000, rows: int = 6, **options: Any
+    label: StrOrPromise, help_text: StrOrPromise, max_length: int = 5000, rows: int = 6, **options: Any
 ) -> forms.CharField:
     widget = forms.Textarea(attrs={"rows": rows})
     return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)

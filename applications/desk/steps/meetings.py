@@ -4,7 +4,7 @@ import re
 from typing import Any, NamedTuple
 
 from django import forms
-from django.db.models import Q
+from django.db.models import Model, Q
 from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop
@@ -20,7 +20,7 @@ from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.attachments import CheckedFileField
 from cluster_portal.desk.admin import parse_pk
-from cluster_portal.desk.steps import Preview, RecordT, Step
+from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, User
 
 OUTCOMES = {
@@ -38,7 +38,7 @@ WAITING_ELSEWHERE = {
 WORDS_BEFORE_NUMBER = re.compile(r"^(posėdžio |protokol\w+ |minutes )*(nr|no)[. ]+", re.IGNORECASE)
 
 
-class _StepWithMinutes(Step[RecordT]):
+class _StepWithMinutes[RecordT: Model](Step[RecordT]):
     number = forms.CharField(
         label=_("Number of the minutes (optional)"),
         help_text=_("A new member’s public page shows it."),

@@ -5,6 +5,7 @@ from typing import Any
 
 from django import forms
 from django.contrib import messages
+from django.db.models import Model
 from django.utils import formats, timezone
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
@@ -18,12 +19,12 @@ from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit
-from cluster_portal.desk.steps import Preview, RecordT, Step
+from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.models import BadAddress
 from members.models import Member, User
 
 
-class StepFromPaper(Step[RecordT]):
+class StepFromPaper[RecordT: Model](Step[RecordT]):
     """A step that asks for the date, the reference and the scan of the document from which votes are recorded."""
 
     prompts = {

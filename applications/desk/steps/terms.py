@@ -107,7 +107,7 @@ class SendTerms(ApplicationStep, PapersForm):
             self.order_fields(self.field_order)
 
     @classmethod
-    def title_for(cls, application: Application) -> "StrOrPromise":
+    def title_for(cls, application: Application) -> StrOrPromise:
         return _("Ask again or set a new date") if Progress(application).was_told else cls.title
 
     @classmethod
@@ -166,7 +166,7 @@ class SendTerms(ApplicationStep, PapersForm):
             sentences += [message % {"name": former} for former in similar_former_members(self.record)]
         return Preview(sentences, letters=outbox.letters)
 
-    def take(self, by: User) -> "StrOrPromise":
+    def take(self, by: User) -> StrOrPromise:
         files = [*self.cleaned_data.get("papers", []), *self.cleaned_data.get("new_papers", [])]
         self.verb(self.record, by, self.request(), files)
         return self.done
@@ -187,7 +187,7 @@ class AttachPapers(ApplicationStep):
             self.fields["removed"] = removed
 
     @classmethod
-    def title_for(cls, application: Application) -> "StrOrPromise":
+    def title_for(cls, application: Application) -> StrOrPromise:
         return _("Attach or remove signed papers") if application.signed_papers.exists() else cls.title
 
     def clean(self) -> dict[str, Any]:

@@ -282,7 +282,7 @@ def _hash_submitted(value: object) -> str:
 def _parse_fingerprints(seen: str | None) -> dict[str, str]:
     try:
         fingerprints = json.loads(seen or "{}")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return fingerprints if isinstance(fingerprints, dict) else {}
 

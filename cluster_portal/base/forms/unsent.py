@@ -11,7 +11,6 @@ exceeded, the oldest entries are deleted.
 import json
 from collections.abc import Callable
 from datetime import datetime, timedelta
-from typing import TypeVar
 
 from django.conf import settings
 from django.http import HttpRequest, QueryDict
@@ -22,7 +21,6 @@ from django.utils.crypto import get_random_string
 from cluster_portal.base.models import UnsentForm
 from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit
 
-View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 COOKIE = f"{settings.COOKIE_PREFIX}unsent"
 LIFETIME_SECONDS = 3600
 # The maximum size of one form. The longest one, a member's page, has 13,000 characters.
@@ -33,7 +31,7 @@ FORMS_PER_CLIENT = 20
 STORED_FORMS_MAX = 200
 
 
-def preserves_unsent_input(view: View) -> View:
+def preserves_unsent_input[View: Callable[..., HttpResponseBase]](view: View) -> View:
     """Mark a view so that form input posted to it after the session expired is stored instead of being lost.
 
     After the user has logged in again, the view gets the input back by calling `recover_unsent_input`.

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 class WrappedLineField(forms.CharField):
     """One optional line of text. It is typed in a text area, so that all of it is in sight."""
 
-    def __init__(self, label: "StrOrPromise", max_length: int, rows: int = 2) -> None:
+    def __init__(self, label: StrOrPromise, max_length: int, rows: int = 2) -> None:
         super().__init__(
             label=capfirst(label), max_length=max_length, required=False, widget=forms.Textarea({"rows": rows})
         )

@@ -11,7 +11,7 @@ A link belongs to one person but may have been forwarded. A view that acts or sh
 import re
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from django.conf import settings
 from django.contrib.auth.base_user import AbstractBaseUser
@@ -28,7 +28,6 @@ from django.views.decorators.cache import never_cache
 
 from cluster_portal.base.required import require_not_none
 
-View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 SALT = "cluster_portal.emailed_links"
 # The lifetime of the cookie, counted from the latest visit to the page.
 COOKIE_LIFETIME_SECONDS = 3600
@@ -75,7 +74,7 @@ def refuse_other_user(person: AbstractBaseUser, request: HttpRequest, typed: str
         raise LinkForAnotherUser(typed)
 
 
-def moves_url_token_to_cookie(view: View) -> View:
+def moves_url_token_to_cookie[View: Callable[..., HttpResponseBase]](view: View) -> View:
     """Decorate a view that is opened by an emailed link, so that its token moves from the URL into a cookie.
 
     The view needs no log-in and is never cached. It receives the real token, or "" if the cookie is missing or has

@@ -7,13 +7,10 @@ remembered during a POST, in a task or in a command, because those change data a
 from collections.abc import Callable, Hashable
 from contextvars import ContextVar
 from functools import wraps
-from typing import TypeVar, cast
+from typing import cast
 
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
-
-Argument = TypeVar("Argument", bound=Hashable)
-Result = TypeVar("Result")
 
 # The results by function and argument. It is None outside a GET or HEAD request.
 _results: ContextVar[dict[Hashable, object] | None] = ContextVar("results of this request", default=None)
@@ -34,7 +31,9 @@ def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> 
     return middleware
 
 
-def cache_per_request(function: Callable[[Argument], Result]) -> Callable[[Argument], Result]:
+def cache_per_request[Argument: Hashable, Result](
+    function: Callable[[Argument], Result],
+) -> Callable[[Argument], Result]:
     """Decorate a function of one argument so that a GET or HEAD request calls it only once for each value.
 
     The result is shared, so callers must not modify it.

@@ -67,7 +67,7 @@ class _Element:
     # The indexes of its start tag and its end tag among the parts of the output.
     start: int = 0
     end: int = 0
-    items: list["_Element"] = field(default_factory=list)
+    items: list[_Element] = field(default_factory=list)
 
 
 class _HtmlWriter(HTMLParser):

@@ -38,7 +38,7 @@ class DocumentsField(UploadField[CheckedFile]):
     def keep(self, name: str, checked: CheckedFile) -> None:
         self.widget.keep(checked.name, checked.content)
 
-    def widget_attrs(self, widget: forms.Widget) -> dict[str, "StrOrPromise"]:
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, StrOrPromise]:
         """Add the message that `sending.js` shows instead of sending too much. A form without a preview replaces it."""
         return {"data-too-much": lazy(_describe_too_much, str)()}
 
@@ -70,7 +70,7 @@ class RemovedFilesField(forms.TypedMultipleChoiceField):
 
     widget = forms.CheckboxSelectMultiple
 
-    def __init__(self, *, label: "StrOrPromise", help_text: "StrOrPromise" = "") -> None:
+    def __init__(self, *, label: StrOrPromise, help_text: StrOrPromise = "") -> None:
         """Create the field without choices, which its form sets."""
         super().__init__(label=label, help_text=help_text, required=False, coerce=int)
 

@@ -5,7 +5,6 @@ the lock, and the fields find the outcomes ready. In any other view, a field che
 """
 
 from collections.abc import Mapping
-from typing import Generic, TypeVar
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -13,8 +12,6 @@ from django.core.files.uploadedfile import UploadedFile
 from django.utils.datastructures import MultiValueDict
 
 from cluster_portal.base.text.cleaning import clean_line
-
-Checked = TypeVar("Checked")
 
 
 def check_uploads(fields: Mapping[str, forms.Field], files: MultiValueDict[str, UploadedFile]) -> None:
@@ -30,7 +27,7 @@ def set_outcome(upload: UploadedFile, outcome: object) -> None:
     vars(upload)["outcome"] = outcome
 
 
-class UploadField(forms.FileField, Generic[Checked]):
+class UploadField[Checked](forms.FileField):
     """A field for one upload, which cleans to the result of `check`.
 
     A subclass defines `check`, and usually `keep`. For several files, its widget has `allow_multiple_selected` and its

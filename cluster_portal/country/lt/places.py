@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 
@@ -15,7 +15,6 @@ class Named(Protocol):
     name_en: str
 
 
-Place = TypeVar("Place", bound=Named)
 GENITIVES = (("iai", "iu"), ("ai", "u"), ("as", "o"), ("a", "os"), ("e", "es"))
 MUNICIPALITY = frozenset(("savivaldybe", "savivaldybes", "sav", "municipality"))
 CITY = "city"
@@ -58,7 +57,7 @@ def _split_municipality_name(text: str) -> tuple[str, str]:
     return " ".join([first, *town_words]), kind
 
 
-class Places(Generic[Place]):
+class Places[Place: Named]:
     """An index that finds a municipality by its ISO code or any of its usual names, with or without diacritics.
 
     "LT-15", "Kauno miestas", "Kauno miesto savivaldybė", "Kauno m. sav.", "Kaunas m." and "Kaunas City" all give the

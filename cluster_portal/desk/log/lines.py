@@ -36,7 +36,7 @@ class LogLine:
 
     at: datetime
     # This is None if nobody was logged in. The log then shows `manner` instead.
-    by: "User | None"
+    by: User | None
     manner: str
     record: Subject
     # The verbose name of the record's model.

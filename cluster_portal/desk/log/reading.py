@@ -40,7 +40,7 @@ class LogPage:
 def read_page(
     admins: Admins,
     number: str | None = None,
-    by: "User | None" = None,
+    by: User | None = None,
     of: Subject | None = None,
     since: date | None = None,
     until: date | None = None,
@@ -137,7 +137,7 @@ def _count_rows_covering_actions(keys: list[tuple[datetime, int, int]], count: i
 
 
 def _row_keys_newest_first(
-    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+    trails: list[Trail], by: User | None, of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
     """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
     queries = _key_queries_per_trail(trails, by, of, since, until)
@@ -148,7 +148,7 @@ def _row_keys_newest_first(
 
 
 def _key_queries_per_trail(
-    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+    trails: list[Trail], by: User | None, of: Subject | None, since: date | None, until: date | None
 ) -> list[QuerySet]:
     """Return the parts of `_row_keys_newest_first`: an unordered query for each trail that can have matching rows."""
     queries: list[QuerySet] = []
@@ -171,7 +171,7 @@ def _read_rows(trails: list[Trail], keys: Iterable[tuple[datetime, int, int]]) -
 
 
 def filtered_rows(
-    trail: Trail, by: "User | None", of: Subject | None, since: date | None, until: date | None
+    trail: Trail, by: User | None, of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
     """Return the rows of one audit log table that match the user `by`, the record `of` and the range of dates."""
     lookups: dict[str, object] = {}

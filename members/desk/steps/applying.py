@@ -23,7 +23,7 @@ Status = Member.Status
 
 
 def apply_membership_step(
-    step_class: type["MemberStep"],
+    step_class: type[MemberStep],
     member: Member,
     by: User | None = None,
     day: date | None = None,

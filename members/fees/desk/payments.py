@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def day_until_today_field(
-    label: "StrOrPromise", help_text: "StrOrPromise" = "", *, required: bool = True
+    label: StrOrPromise, help_text: StrOrPromise = "", *, required: bool = True
 ) -> forms.DateField:
     return forms.DateField(
         label=label,

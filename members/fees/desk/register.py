@@ -85,7 +85,7 @@ class UnpaidFilter(admin.SimpleListFilter):
     title = gettext_lazy("fees")
     parameter_name = "fees"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
         return [("unpaid", _("unpaid")), ("overdue", _("overdue"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:

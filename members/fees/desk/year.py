@@ -53,7 +53,7 @@ class FeeList:
     def __iter__(self) -> Iterator[Fee]:
         return iter(self.states)
 
-    def filter_by_state(self, name: str) -> "FeeList":
+    def filter_by_state(self, name: str) -> FeeList:
         _title, wanted = FILTERS[name]
         return FeeList({fee: state for fee, state in self.states.items() if state in wanted})
 

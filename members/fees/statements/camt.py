@@ -179,7 +179,7 @@ def _parse_xml(content: bytes) -> Element:
     parser.StartDoctypeDeclHandler = lambda *declaration: sys.exit(EXIT_DOCTYPE)
     try:
         parser.Parse(content, True)
-    except (expat.ExpatError, LookupError, ValueError):
+    except expat.ExpatError, LookupError, ValueError:
         sys.exit(EXIT_DAMAGED if b"BkToCstmr" in content.replace(b"\0", b"") else EXIT_NOT_CAMT)
     return builder.close()
 

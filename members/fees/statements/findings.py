@@ -7,7 +7,7 @@ from datetime import date, timedelta
 from decimal import Decimal
 from enum import Enum, StrEnum, auto
 from itertools import islice
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.reading import StatementEntry
@@ -15,8 +15,6 @@ from members.models import BankEntry, Fee
 
 WEEK = timedelta(days=7)
 MONTH = timedelta(days=31)
-
-Item = TypeVar("Item", bound=Hashable)
 
 
 class MatchReason(Enum):
@@ -227,7 +225,7 @@ class EntryFinding:
 Choice = tuple[EntryFinding, Booking]
 
 
-class ClueIndex(Generic[Item]):
+class ClueIndex[Item: Hashable]:
     """Items that can be found by any of their clues without a search, which keeps matching linear."""
 
     def __init__(self) -> None:

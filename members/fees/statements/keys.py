@@ -48,7 +48,7 @@ class Coverage:
         """Return whether earlier payments of this day may be missing, so that equal ones cannot be counted."""
         return self.is_notification or self.page > 1 or self.starts_during(day)
 
-    def continues_statement(self, earlier: "Coverage", day: date) -> bool:
+    def continues_statement(self, earlier: Coverage, day: date) -> bool:
         """Return whether the statement goes on with this day where the earlier one stopped, and repeats nothing."""
         if self.page > earlier.page:
             return True

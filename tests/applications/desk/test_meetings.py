@@ -144,7 +144,7 @@ def test_the_minutes_can_be_changed_after_the_admission_but_not_from_a_stale_pag
 
 
 def test_one_record_is_taken_back_until_the_applicant_is_admitted_or_told(desk, three, coordinator, founders):
-    alfa, beta, gama = map(meetings.decide, three, [coordinator] * 3, ["approved", "approved", "rejected"])
+    alfa, beta, gama = map(meetings.decide, three, [coordinator] * 3, ["approved", "approved", "rejected"], strict=True)
     address = url(alfa, "take_back_record")
     page = desk.post(address, filled_in(desk.get(address)), follow=True)
     assert statuses() == ["submitted", "approved", "rejected"]

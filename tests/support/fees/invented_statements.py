@@ -31,7 +31,7 @@ class ExampleEntry:
     currency: str = "EUR"
     is_reversal: bool = False
     is_booked: bool = True
-    parts: Sequence["ExampleEntry"] = ()
+    parts: Sequence[ExampleEntry] = ()
 
 
 def statement_xml(

@@ -33,9 +33,9 @@ class Transfer:
     fee: Fee | None
     # A report (camt.052) shows the transfer like this.
     reported: ExampleEntry
-    reverses: "Transfer | None" = None
+    reverses: Transfer | None = None
     is_reversed: bool = False
-    refunds: "Transfer | None" = None
+    refunds: Transfer | None = None
     # The coordinator has typed it as these payments. One of them may also stand for another transfer.
     by_hand: list[Payment] = field(default_factory=list)
     is_part: bool = False
