@@ -141,7 +141,7 @@ def move_data_back(user: User, change: AccountChange) -> None:
     address = user.email
     next_record = None
     # Other changes, such as that of a password, have no record.
-    moves = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None).exclude(move_record=None)
+    moves = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None, move_record__isnull=False)
     for move in moves.order_by("-changed_at", "-pk"):
         record = require_not_none(move.move_record)
         for table in TABLES:

@@ -52,6 +52,7 @@ def test_no_code_is_taken_from_a_home_or_a_variable(tmp_path):
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
+@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded")  # The child starts bash at once.
 @pytest.mark.parametrize("way", ["{}; echo =$?", "{} | true; echo =7", "{} & wait $!; echo =$?"])
 def test_another_user_gets_no_hold_of_roots_terminal(way, tmp_path):
     """This covers commands in the foreground, in a pipe and in the background."""

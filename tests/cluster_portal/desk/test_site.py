@@ -171,7 +171,7 @@ def test_a_choice_not_made_is_named_in_words(client, coordinator, founders):
     client.force_login(coordinator)
     page = markup(client.get(reverse("admin:members_member_change", args=[founders[0].pk])))
     assert re.search('<option value=""[^>]*>Pasirinkite savivaldybę</option>', page)
-    assert "- Pasirinkite -" not in page
+    assert "– Pasirinkite –" not in page
     factories.member(municipality_id="LT-25")
     factories.member(municipality_id=None)
     members = markup(client.get(reverse("admin:members_member_changelist")))

@@ -116,7 +116,7 @@ def test_offers_that_meet_the_same_two_needs_share_their_brackets(db):
 
 def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_loaded(members):
     factories.member("Zeta", seeks=["frezavimo CNC darbai", "dažymas milteliais", "žvakės"])
-    with patch.object(Member, "from_db", wraps=Member.from_db) as loading:
+    with patch.object(Member, "__init__", autospec=True, side_effect=Member.__init__) as loading:
         [partner] = find_potential_partners(members["Alfa"], 1).customers
     assert (partner.member.name, loading.call_count) == ("Zeta", 1)
     assert "frezavimo CNC darbai (CNC frezavimas)" in partner.shared_tags
