@@ -15,6 +15,7 @@ from allauth.account.models import EmailAddress, Login
 from allauth.account.stages import LoginByCodeStage, LoginStage, LoginStageController
 from allauth.account.utils import get_login_redirect_url
 from allauth.account.views import ConfirmLoginCodeView, LoginView, RequestLoginCodeView, login
+from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.db import IntegrityError, transaction
@@ -43,6 +44,12 @@ class CodeProcess(LoginCodeVerificationProcess):
         code = self.generate_code()
         get_adapter().send_mail("account/email/login_code", email, {"request": self.request, "code": code})
 
+    def __init__(self, stage: LoginStage) -> None:
+        super().__init__(stage)
+        # allauth forgets its counts of wrong and resent codes after this time. They must outlast the log-in, which
+        # each new code prolongs.
+        self.timeout = 3600
+
     @classmethod
     def _load(cls, stage: LoginStage | None) -> Self | None:
         return cls(stage=stage) if stage else None
@@ -51,7 +58,8 @@ class CodeProcess(LoginCodeVerificationProcess):
         """Let a user whose code has expired, perhaps because it never arrived, still ask for another."""
         # Once the quota is spent, allauth takes the same request for an attempt to enter the code.
         asks_for_another = self.request.POST.get("action") == "resend" and self.can_resend
-        return asks_for_another or super().is_valid()
+        is_fresh = time.time() - self.state["at"] <= settings.ACCOUNT_LOGIN_BY_CODE_TIMEOUT
+        return super().is_valid() and (is_fresh or asks_for_another)
 
     def resend(self) -> None:
         """Email a new log-in code, and restart both the code's ten minutes of validity and the log-in's time limit.

@@ -161,6 +161,18 @@ def test_another_code_has_its_own_ten_minutes(client, clock, asked_again, entere
     assert is_logged_in(client) is gets_in
 
 
+def test_wrong_codes_are_counted_for_as_long_as_the_log_in_lasts(client, clock):
+    client.post(ASK, {"email": NEW})
+    for _ in range(4):
+        client.post(ENTER, {"code": "000000"})
+    clock.move(minutes=11)
+    client.post(ENTER, {"action": "resend"})
+    code = code_for(NEW)
+    client.post(ENTER, {"code": "000000"})
+    client.post(ENTER, {"code": code})
+    assert not is_logged_in(client)
+
+
 def test_an_old_code_does_not_get_in_as_a_request_for_another(client, clock, settings):
     settings.ACCOUNT_LOGIN_BY_CODE_SUPPORTS_RESEND = False
     client.post(ASK, {"email": NEW})
