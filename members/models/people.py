@@ -7,6 +7,7 @@ from typing import Any
 import pghistory
 import pgtrigger
 from django.conf import settings
+from django.contrib.auth import hashers
 from django.contrib.auth.models import AbstractBaseUser, BaseUserManager, PermissionsMixin
 from django.contrib.postgres.fields import ArrayField
 from django.db import models, transaction
@@ -170,6 +171,10 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     def get_full_name(self) -> str:
         return f"{self.first_name} {self.last_name}".strip()
+
+    def check_password(self, raw_password: str) -> bool:
+        """Keep the hash of an earlier release. Django would replace it, which ends all of the user's sessions."""
+        return hashers.check_password(raw_password, self.password)
 
     def ask_again_about_contacts(self) -> None:
         """Stop listing the user in the contacts until they agree again. An earlier refusal stays.

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 from allauth.usersessions.models import UserSession
 from django.conf import settings
+from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.contrib.sessions.models import Session
 from django.test import Client
 from django.urls import reverse
@@ -235,3 +236,14 @@ def test_limits_hold_without_redis(applicant, settings):
     for _ in range(5):
         Client().post("/paskyra/login/", {"login": applicant.email, "password": "spejimas"})
     assert not is_in(logged_in(applicant))
+
+
+def test_a_password_that_an_earlier_release_hashed_ends_no_session_when_it_is_checked(client, settings):
+    settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.PBKDF2PasswordHasher"]
+    person = factories.person()
+    hasher = PBKDF2PasswordHasher()
+    person.password = hasher.encode(factories.PASSWORD, hasher.salt(), iterations=1000)
+    person.save()
+    client.force_login(person)
+    assert client.post(reverse("account_reauthenticate"), {"password": factories.PASSWORD}).status_code == 302
+    assert client.get(reverse("applications:list")).status_code == 200
