@@ -90,7 +90,7 @@ def link_virtualenv(release: Path) -> None:
 def _build_virtualenv(deploy: Path) -> Path:
     """Build the virtualenv for a release's `deploy` folder, unless it already exists, and return its path.
 
-    Releases share a virtualenv if their lock file, their build script and the Python version are the same.
+    Releases share a virtualenv if their lock file, their build script and the version of Debian's Python are the same.
     """
     wanted = hashlib.sha256(str(sys.version_info[:2]).encode())
     for file in ("requirements.lock", "environment"):

@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import subprocess
 from pathlib import Path
 
@@ -71,6 +72,12 @@ def test_another_user_gets_no_hold_of_roots_terminal(way, tmp_path):
     finally:
         os.close(terminal)
     assert stolen.read_text() == "nothing"
+
+
+def test_the_help_describes_the_commands_and_none_of_their_tests():
+    said = subprocess.check_output([DEPLOY / "portal", "help"], text=True)
+    assert re.search(r"^  portal backup +Makes a backup\.$", said, re.M)
+    assert "portal test-" not in said
 
 
 def test_the_comment_in_the_procfile_is_no_process():
