@@ -70,6 +70,7 @@ class CodeProcess(LoginCodeVerificationProcess):
         self.state["at"] = time.time()
         self.stage.login.initiated_at = time.time()
         self.persist()
+        messages.success(self.request, _("We have sent a new code. The earlier one no longer works."))
 
     def finish(self, redirect_url: str | None) -> HttpResponse:
         """Log the user in, after creating an account if the email address has none."""

@@ -145,7 +145,7 @@ def test_a_late_code_is_explained_and_leads_on_to_the_same_page(client, clock, m
 def test_another_code_takes_the_place_of_the_first(client):
     client.post(ASK, {"email": NEW})
     first = code_for(NEW)
-    client.post(ENTER, {"action": "resend"})
+    assert "Išsiuntėme naują kodą" in client.post(ENTER, {"action": "resend"}, follow=True).text
     assert client.post(ENTER, {"code": first}).status_code == 200
     assert client.post(ENTER, {"code": code_for(NEW)}).status_code == 302
     assert OutgoingMail.objects.count() == 2
