@@ -186,6 +186,11 @@ class PostForm(EditForm):
             for name, message in self.kind.validate(data, self.instance).items():
                 self.add_error(name, message)
 
+    def validate_constraints(self) -> None:
+        """Wait until `check_kind` has passed, because a violated constraint says only its name."""
+        if not self.errors:
+            super().validate_constraints()
+
     def confirm_making_public(self) -> None:
         """Ask for a confirmation before a members-only post becomes public, since copies cannot be recalled."""
         message = gettext(

@@ -18,6 +18,11 @@ def errors(answer) -> list[str]:
     return list(answer.context["adminform"].form.errors)
 
 
+def test_another_fault_beside_reversed_times_shows_no_name_of_a_constraint(desk):
+    changes = {"starts_at": "2027-06-18T13:00", "ends_at": "2027-06-18T10:00", "online_url": "zoom"}
+    assert errors(edit(desk, factories.event(), **changes)) == ["online_url"]
+
+
 @pytest.mark.parametrize(("then", "is_open"), [({}, False), ({"last_day": "2027-06-15"}, True)])
 @pytest.mark.parametrize("now", [at(11, 9), at(15, 9)])
 def test_postponing_a_closed_event_asks_once_about_its_last_day(desk, clock, then, is_open, now):
