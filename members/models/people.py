@@ -172,7 +172,7 @@ class User(AbstractBaseUser, PermissionsMixin):
     def get_full_name(self) -> str:
         return f"{self.first_name} {self.last_name}".strip()
 
-    def check_password(self, raw_password: str) -> bool:
+    def check_password(self, raw_password: str | None) -> bool:
         """Keep the hash of an earlier release. Django would replace it, which ends all of the user's sessions."""
         return hashers.check_password(raw_password, self.password)
 
