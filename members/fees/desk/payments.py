@@ -44,6 +44,7 @@ class RecordPayment(FeeStep):
     prompts = {
         "amount": gettext_lazy("Enter the amount that was received."),
         "day": gettext_lazy("Enter the day on which the money was received."),
+        "is_other_money": gettext_lazy("If it is the same money, go back: it is recorded already."),
     }
 
     amount = AmountField(
@@ -52,10 +53,14 @@ class RecordPayment(FeeStep):
         least=CENT,
     )
     day = day_until_today_field(gettext_lazy("Received on"))
+    is_other_money = forms.BooleanField(label=gettext_lazy("This is not money that a bank statement has recorded"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.left or None
+        from_statements = self.record.payments.filter(reverses=None, bank_entry__isnull=False)
+        if not any(payment.remaining for payment in from_statements):
+            del self.fields["is_other_money"]
 
     def preview(self) -> Preview:
         """Say what is left to pay and what has been recorded, so that no payment is typed in a second time."""

@@ -10,7 +10,10 @@ from django.utils import timezone
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.models import BankEntry, Fee, Payment
+from tests.support.fees import camt_files as camt
 from tests.support.fees.factories import fee, notice, payment
+from tests.support.fees.invented_statements import ExampleEntry
+from tests.support.fees.statement_review import save, upload
 from tests.support.forms import filled_in
 
 DAY = date(2024, 3, 1)
@@ -126,3 +129,14 @@ def test_the_number_of_the_accountants_invoice_is_kept_with_its_history(desk):
     url, data = opened(desk, "fee-invoice", open_fee.pk)
     desk.post(url, {**data, "invoice_number": " GIS 0042 "})
     assert list(open_fee.events.order_by("pk").values_list("invoice_number", flat=True)) == ["", "GIS 0042"]
+
+
+def test_money_from_a_statement_is_not_typed_in_again_without_a_word(desk):
+    open_fee = fee(year=2024)
+    number = notice(open_fee).number
+    save(desk, upload(desk, ExampleEntry(DAY, Decimal(300), number, open_fee.member.name, camt.PAYER, reference="1")))
+    url, data = opened(desk, "fee-pay", open_fee.pk)
+    assert list(desk.post(url, data).context["step"].errors) == ["is_other_money"]
+    assert ledger.balance(open_fee.member) == 300
+    assert desk.post(url, {**data, "is_other_money": "on"}).status_code == 302
+    assert ledger.balance(open_fee.member) == 0
