@@ -10,10 +10,11 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, Prospect
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.prompts import WRITE_THE_NUMBER
+from cluster_portal.country.lt.search import normalised_name_words
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from members.models import User
+from members.models import Member, User
 
 HAS_JOINED = _("The organisation has joined. Its notes and tasks are on the member’s page.")
 
@@ -37,11 +38,19 @@ class ProspectForm(EditForm):
         if not self.errors and (other := self.other_card_of_same_person()):
             field = "email" if cleaned["email"] else "name"
             self.add_error(field, gettext("Already among the prospects: %(name)s") % {"name": other})
+        if not self.errors and not self.instance.pk and (member := self.member_of_same_name()):
+            self.add_error("name", gettext("Already a member of the cluster: %(name)s") % {"name": member})
         # A foreign number without its code can pass for a Lithuanian one.
         has_code = self.data.get("phone", "").lstrip(" (").startswith(("+", "00"))
         if cleaned.get("phone") and cleaned.get("language") == "en" and not has_code:
             self.add_error("phone", WRITE_THE_NUMBER)
         return cleaned
+
+    def member_of_same_name(self) -> str | None:
+        typed = self.cleaned_data["name"]
+        names = list(Member.objects.public().values_list("name", flat=True))
+        words = normalised_name_words([typed, *names])
+        return next((name for name in names if words[name] == words[typed]), None)
 
     def other_card_of_same_person(self) -> Prospect | None:
         """Look for a duplicate, which would hide that the person has said no."""

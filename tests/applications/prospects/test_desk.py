@@ -46,6 +46,13 @@ def test_a_second_card_of_one_person_is_refused_and_keeps_what_was_typed(desk):
     assert desk.post(ADD, {**CARD, "contact_name": "Kolega"}).status_code == 302
 
 
+def test_a_member_is_no_prospect_however_its_name_is_typed(desk):
+    factories.member("Žalioji gija")
+    refused = desk.post(ADD, {**CARD, "name": "UAB „Zalioji Gija“"})
+    assert refused.context["adminform"].form.errors == {"name": ["Jau yra klasterio narė: Žalioji gija"]}
+    assert desk.post(ADD, {**CARD, "name": "Žalioji gija, Ryga"}).status_code == 302
+
+
 @pytest.mark.parametrize(
     ("language", "typed", "stored"),
     [("lt", "8 612 34567", ["+37061234567"]), ("en", "(+371) 67 123 456", ["+37167123456"]), ("en", "67 123 456", [])],
