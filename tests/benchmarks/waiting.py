@@ -31,9 +31,11 @@ GUARDED = (
     "a log-in",
     "opening a written vote",
     "an import's longest SQL statement",
+    "an upload of six photographs",
+    "sending notices",
+    "asking for figures",
 )
-QUICKENED = ("an upload of six photographs", "sending notices", "asking for figures")
-GOALS = dict.fromkeys(GUARDED, 1.15) | dict.fromkeys(QUICKENED, 0.6)
+GOALS = dict.fromkeys(GUARDED, 1.15)
 
 
 def measure(bench: Bench) -> Iterator[Figure]:

@@ -31,5 +31,6 @@ COMMITS = {
     "1.6.0": "87cc5bd8",
     "1.7.0": "649cef17",
     "1.8.0": "1076aa55",
+    "2.0.0": "6dc72850",
 }
 PREVIOUS_VERSION = list(COMMITS)[-1]
