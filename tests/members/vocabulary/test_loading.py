@@ -5,11 +5,13 @@ from pathlib import Path
 
 import pytest
 from django.core.management import CommandError, call_command
+from django.db import connection
 from django.urls import reverse
 
 from cluster_portal.identity.cluster_file import OWN_FILE
 from cluster_portal.identity.models import LaidOut
 from deploy.installation import copy_cluster_file
+from members.bulk_creation import MEMBERS_PER_STATEMENT
 from members.models import Member, MemberEvent, Tag, TagCoverage, TagGroup, TagName
 from members.vocabulary import loading, reading
 from tests.support import factories
@@ -226,6 +228,32 @@ def test_a_removed_term_leaves_no_trace_in_the_offers_and_descriptions_that_name
     assert offering("laser cutting") == ["A"]
     loading.remove_vocabulary()
     assert derived() == before
+
+
+def test_no_statement_renews_more_than_a_few_members_and_a_repeated_load_renews_none(default_file):
+    def count_renewed(execute, *arguments):
+        count = "SELECT pg_stat_get_xact_tuples_updated('members_member'::regclass)"
+        with connection.connection.cursor() as cursor:
+            cursor.execute(count)
+            [before] = cursor.fetchone()
+            result = execute(*arguments)
+            cursor.execute(count)
+            renewed.append(cursor.fetchone()[0] - before)
+        return result
+
+    members = MEMBERS_PER_STATEMENT + 1
+    for _number in range(members):
+        factories.member(offers=["CNC frezavimas"])
+    for step, expected in (
+        (loading.add_new_default_terms, members),
+        (loading.add_new_default_terms, 0),
+        (loading.remove_vocabulary, members),
+    ):
+        renewed = []
+        with connection.execute_wrapper(count_renewed):
+            step()
+        assert sum(renewed) == expected
+        assert max(renewed) < members
 
 
 @pytest.mark.parametrize("step", [LOAD, REMOVE])
