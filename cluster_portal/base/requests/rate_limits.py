@@ -2,6 +2,7 @@
 
 from allauth.core.internal.ratelimit import get_ip
 from django.db import connection
+from django.db.models.functions import Now
 from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
@@ -34,6 +35,11 @@ def count_and_check_limit(name: str, key: str, amount: int, seconds: int) -> boo
             [hash_limit_key(name, key), seconds],
         )
         return cursor.fetchone()[0] <= amount
+
+
+def is_limit_reached(name: str, key: str, amount: int) -> bool:
+    """Return whether `amount` events are counted in the present window, without counting another."""
+    return Limit.objects.filter(key=hash_limit_key(name, key), count__gte=amount, ends__gt=Now()).exists()
 
 
 def reset_rate_limit(name: str, key: str) -> None:

@@ -7,15 +7,16 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
-from cluster_portal.base.requests.rate_limits import HOUR, client_ip, count_and_check_limit
+from cluster_portal.base.requests.rate_limits import HOUR, client_ip, count_and_check_limit, is_limit_reached
 from cluster_portal.desk.permissions import is_coordinator
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.desk.views import download_response
 from members.directory.catalogue.content import TITLE, render_catalogue
 from members.directory.query import DirectoryQuery
 
-# Only staff get a longer catalogue, because it needs much memory.
+# The typesetter needs over half a megabyte of memory for each member.
 PUBLIC_MEMBERS_MAX = 60
+STAFF_MEMBERS_MAX = 500
 HOURLY_CATALOGUES_PER_CLIENT = 30
 CATALOGUES = ConcurrencyLimit(at_once=1, waiting=1)
 
@@ -28,12 +29,16 @@ def catalogue_view(request: HttpRequest) -> HttpResponse:
     wanted = DirectoryQuery.from_params(request.GET)
     count = len(wanted.matching_member_pks())
     is_staff = is_coordinator(request.user)
+    most = STAFF_MEMBERS_MAX if is_staff else PUBLIC_MEMBERS_MAX
     # Without its unknown filter, an old link would give the catalogue of other members.
-    if wanted.errors or not count or (count > PUBLIC_MEMBERS_MAX and not is_staff):
-        context = {"wanted": wanted, "count": count, "most": PUBLIC_MEMBERS_MAX}
+    if wanted.errors or not count or count > most:
+        context = {"wanted": wanted, "count": count, "most": most}
         return render(request, "members/no_catalogue.html", context, status=422 if count or wanted.errors else 404)
-    if not is_staff and not count_and_check_limit("catalogues", client_ip(request), HOURLY_CATALOGUES_PER_CLIENT, HOUR):
+    if not is_staff and is_limit_reached("catalogues", client_ip(request), HOURLY_CATALOGUES_PER_CLIENT):
         return respond_429(request)
     with CATALOGUES.occupy_slot():
         content = render_catalogue(wanted)
+    # Visitors of a fair share one network, so an answer of "busy" must not use up their allowance.
+    if not is_staff:
+        count_and_check_limit("catalogues", client_ip(request), HOURLY_CATALOGUES_PER_CLIENT, HOUR)
     return download_response(content, f"{identity().name} – {TITLE}", "pdf")
