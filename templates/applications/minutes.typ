@@ -25,7 +25,7 @@
 #let lines(text) = text.split("\n").join(linebreak())
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set par(leading: 0.62em, spacing: 0.8em, justify: false)
 #set page(
   paper: "a4",

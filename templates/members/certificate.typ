@@ -7,7 +7,7 @@
 #let (lt, en) = data.texts
 
 #set document(title: lt.title, author: lt.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 12pt, lang: "lt", fill: rgb("#202020"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 12pt, lang: "lt", fill: rgb("#202020"), number-type: "lining")
 #set page(paper: "a4", flipped: true, margin: (x: 32mm, y: 24mm), background: pdf.artifact(
   rect(width: 100% - 20mm, height: 100% - 20mm, stroke: 1.2pt + primary),
 ))

@@ -6,7 +6,7 @@
 #let hairline = 0.5pt + rgb("#848484")
 
 #set document(title: data.title + ": " + data.event, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 11pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(
   paper: "a4",
   margin: (x: 20mm, y: 22mm),

@@ -7,7 +7,7 @@
 #let hairline = 0.5pt + rgb("#b5b5b5")
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 10pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(
   paper: "a4",
   margin: (x: 22mm, y: 22mm),

@@ -15,8 +15,8 @@
 #let room-below-max = 120mm
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
-// The bold italic font lacks some letters, and one of them would prevent the PDF. The semibold one has them all.
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
+// The bold italic font lacks some letters, which would be set in another typeface. The semibold one has them all.
 #set strong(delta: 200)
 #set par(leading: 0.62em, spacing: 1.15em)
 #set page(

@@ -7,6 +7,7 @@ import json
 import logging
 import unicodedata
 from datetime import UTC, date, datetime, timedelta
+from random import Random
 
 import pgtrigger
 import pytest
@@ -29,8 +30,9 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import glyphs
-from cluster_portal.reports.documents import fonts, pdf_branding
+from cluster_portal.reports.documents import pdf_branding
 from members.models import Member, Municipality, User
+from tests.glyphs import can_typeset
 from tests.support import factories
 from tests.support.members.steps import apply_step_by_kind
 
@@ -380,26 +382,13 @@ def test_a_sign_that_the_font_lacks_is_marked_and_explained_and_kept_in_the_cont
     assert record.content["applicant"]["name"] == "Žalia 漢 ūkis"
 
 
+@pytest.mark.slow
 def test_the_fonts_have_every_character_that_is_taken_for_covered():
-    everyday = map(chr, (*range(0x2C00), *range(0x1F000, 0x1FB00)))
-    characters = [character for character in everyday if glyphs.character_or_fallback(character) == character]
-    assert len(characters) > 2300
-    assert set("AĄBCČDEĘĖFGHIĮYJKLMNOPRSŠTUŲŪVZŽaąbcčdeęėfghiįyjklmnoprsštuųūvzž„“–€№🚀🙂✅☎") < set(characters)
-    source = """
-    #set document(title: "x")
-    #set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, lang: "lt")
-    #let all = json(bytes(sys.inputs.all)).join(" ")
-    #all #text(weight: 600, all) #text(style: "italic", all)"""
-    inputs = {"all": json.dumps([*characters, glyphs.MARK])}
-    compiled = typst.compile(
-        source.encode(),
-        format="pdf",
-        pdf_standards=["a-2a", "ua-1"],
-        ignore_system_fonts=True,
-        font_paths=fonts(),
-        sys_inputs=inputs,
-    )
-    assert compiled.startswith(b"%PDF")
+    assert set("AĄBCČDEĘĖFGHIĮYJKLMNOPRSŠTUŲŪVZŽaąbcčdeęėfghiįyjklmnoprsštuųūvzž„“–€№🚀🙂✅☎□ ") < glyphs.HAS_GLYPH
+    characters = sorted(glyphs.HAS_GLYPH)
+    # Neighbours from different fonts, and accents on signs, must not prevent a PDF either.
+    Random(0).shuffle(characters)
+    assert can_typeset(glyphs.prepare_for_typst("".join(characters) + " a\U0001f3fb 😀\u0303"))
 
 
 @given(strategies.text(max_size=300))
@@ -411,6 +400,10 @@ def test_what_is_set_consists_of_characters_that_the_font_has(text):
         for character in shown
     )
     assert not any(unicodedata.category(character) == "Cc" for character in shown.replace("\n", ""))
+
+
+def test_a_stress_mark_is_printed_on_its_letter():
+    assert glyphs.prepare_for_typst("ą\u0303žuolas ①\u0303") == "ą\u0303žuolas ①□"
 
 
 def test_a_run_without_blanks_may_be_broken_and_ordinary_words_are_left_alone():

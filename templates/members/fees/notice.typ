@@ -8,7 +8,7 @@
 #let label(words) = text(size: 9.5pt, fill: muted, words)
 
 #set document(title: data.pages.map(notice => notice.title).join(", "), author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), size: 11.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(paper: "a4", margin: (x: 24mm, y: 22mm))
 // Each page asks only for its own amount, so the accountant must see that another follows.
 #set page(numbering: "1 / 1") if data.pages.len() > 1

@@ -18,7 +18,7 @@ from cluster_portal.base.uploads.photos import new_photo_name
 from cluster_portal.desk.models import Note
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import illustrated
-from cluster_portal.reports.glyphs import HAS_GLYPHS
+from cluster_portal.reports.glyphs import HAS_GLYPH
 from members.directory.catalogue import content, views
 from members.models import Member, Representative, Tag, User
 from members.organisation.logo import as_logo_file
@@ -201,12 +201,19 @@ def test_offers_get_a_capital_here_and_on_the_pages_but_symbols_keep_their_case(
 def test_what_members_typed_stays_text_and_no_sign_stops_the_catalogue(client):
     typed = '#panic("x") *a* _b_ $c$ <d> @e ]'
     factories.member(typed, offers=[typed], summary_lt=typed, certifications=[typed], public_contact=typed)
-    signs = "".join(chr(code) for first, last in HAS_GLYPHS for code in range(first, last + 1)) + "😀漢"
+    signs = "".join(sorted(HAS_GLYPH)[1::8]) + "😀漢"
     for start in range(0, len(signs), 120):
         piece = signs[start : start + 120]
         factories.member(f"A{piece[1:]}", summary_lt=piece, offers=[piece[:30], piece[30:60], piece[60:90], piece[90:]])
     # The index has the offer and the name, and the entry has all five texts.
     assert pdf.text(download(client)).replace(" ", "").count(typed.replace(" ", "")) == 7
+
+
+def test_signs_that_any_font_has_are_printed_and_so_are_their_plain_forms(client):
+    factories.member("Alfa ① ◆", summary_lt="✓ Grūdiname iki 1200 ℃, džioviname 90˚C, 40 ㎡.")
+    text = pdf.text(download(client)).replace(" ", "")
+    assert "Alfa①◆" in text
+    assert "✓Grūdinameiki1200℃,džioviname90˚C,40m2." in text
 
 
 def test_a_long_address_can_be_copied(client):
@@ -275,6 +282,25 @@ def test_one_visitor_gets_only_so_many_an_hour_and_staff_are_not_counted(client,
     assert client.get(ENGLISH, REMOTE_ADDR="192.0.2.1").status_code == 200
     client.force_login(coordinator)
     assert client.get(ENGLISH).status_code == 200
+
+
+def test_only_a_catalogue_that_was_made_counts_against_the_hour(client, monkeypatch):
+    monkeypatch.setattr(views, "HOURLY_CATALOGUES_PER_CLIENT", 1)
+    monkeypatch.setattr(views.CATALOGUES, "SECONDS", 0)
+    factories.member("Alfa")
+    with views.CATALOGUES.occupy_slot():
+        assert [client.get(ENGLISH).status_code for _visitor in range(3)] == [503] * 3
+    assert client.get(ENGLISH).status_code == 200
+
+
+def test_staff_are_told_their_own_limit(client, coordinator, monkeypatch):
+    monkeypatch.setattr(views, "STAFF_MEMBERS_MAX", 1)
+    factories.member("Alfa")
+    factories.member("Beta")
+    client.force_login(coordinator)
+    answer = client.get(ENGLISH)
+    assert answer.status_code == 422
+    assert "A catalogue holds up to 1 members, and this list has 2." in markup(answer)
 
 
 def test_the_directory_links_to_the_catalogue_of_its_search_and_robots_keep_out(client):

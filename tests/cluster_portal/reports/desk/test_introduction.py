@@ -7,7 +7,7 @@ from lxml import html
 
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.reports.documents import render_report_pdf
-from cluster_portal.reports.glyphs import HAS_GLYPHS
+from cluster_portal.reports.glyphs import HAS_GLYPH
 from cluster_portal.reports.introduction_text import WITH_EMPHASIS
 from cluster_portal.reports.models import INTRODUCTION_LENGTH, ReportIntroduction
 from cluster_portal.reports.parts import Report
@@ -95,8 +95,8 @@ def test_signs_of_typst_and_html_stay_text():
 
 @pytest.mark.parametrize("stars", ["*", "**", "***"])
 def test_every_letter_can_be_set_in_italic_in_bold_and_in_both(stars):
-    letters = [chr(code) for first, last in HAS_GLYPHS for code in range(first, last + 1) if code > 0xA0]
-    assert "Əliyev" in pdf_reader.text(as_pdf(f"{stars}Əliyev {' '.join(letters)} 漢 pabaiga{stars}"))
+    letters = sorted(letter for letter in HAS_GLYPH if "\xa0" < letter < "\u0500")
+    assert "Əliyev" in pdf_reader.text(as_pdf(f"{stars}Əliyev {' '.join(letters)} ① ✓ 漢 pabaiga{stars}"))
 
 
 def test_no_text_that_can_be_typed_prevents_the_pdf():
