@@ -8,9 +8,6 @@ from difflib import SequenceMatcher
 from pathlib import PurePath
 from typing import Any, NamedTuple
 
-from django.contrib.admin.models import LogEntry
-from django.contrib.auth.base_user import AbstractBaseUser
-from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import FieldDoesNotExist
 from django.db import models
 from django.utils.functional import Promise
@@ -218,10 +215,3 @@ def format_field_value(field: Any, value: Any) -> str:
     if isinstance(field, models.FileField):
         return PurePath(value).name
     return str(value)
-
-
-def last_editor(record: models.Model) -> AbstractBaseUser | None:
-    """Return the user of the record's latest entry in the admin log, or None if there is no entry."""
-    content_type = ContentType.objects.get_for_model(record)
-    entry = LogEntry.objects.filter(content_type=content_type, object_id=record.pk).select_related("user").first()
-    return entry.user if entry else None

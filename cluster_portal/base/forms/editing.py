@@ -23,11 +23,11 @@ from cluster_portal.base.forms.changes import (
     diff_field_values,
     format_field_value,
     get_forward_field,
-    last_editor,
     normalise_for_comparison,
     snapshot_field_values,
 )
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.history import HistoryEntry, recent_revisions
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 
@@ -215,6 +215,7 @@ class EditForm(OptimisticLockModelForm):
         super().clean()
         changed_by_others = self.changed_meanwhile()
         if changed_by_others and self.has_changed():
+            editor = self.last_editor()
             self.show_as_seen(self.stored)
             raise forms.ValidationError(
                 gettext(
@@ -223,7 +224,7 @@ class EditForm(OptimisticLockModelForm):
                 ),
                 code="stale",
                 params={
-                    "who": self.last_editor() or gettext("somebody else"),
+                    "who": editor or gettext("somebody else"),
                     "what": "; ".join(
                         f"{self.fields[name].label} – {self.quote_stored(name)}" for name in changed_by_others
                     ),
@@ -238,8 +239,19 @@ class EditForm(OptimisticLockModelForm):
         return self.cleaned_data
 
     def last_editor(self) -> AbstractBaseUser | None:
-        """Return the user who last changed the record, or None if that is unknown."""
-        return last_editor(self.instance)
+        """Return the author of the last revision, if that made the changes which this page has missed.
+
+        Erasable fields have no history, and an older revision's author had nothing to do with them.
+        """
+        for revision in self.revisions()[:1]:
+            if {change.field.name for change in revision.changes}.issuperset(self.changed_meanwhile()):
+                return revision.who
+        return None
+
+    def revisions(self) -> list[HistoryEntry]:
+        if self.instance.pk is None or not hasattr(self.instance, "events"):
+            return []
+        return recent_revisions(self.instance)
 
     def quote_stored(self, name: str) -> str:
         text = self.stored_in_words(name)

@@ -114,7 +114,7 @@ def test_two_coordinators_do_not_overwrite_each_other(desk, applicant):
     seen = desk.get(page("user_change", applicant.pk)).context["adminform"].form["seen"].value()
     desk.post(page("user_change", applicant.pk), person_data(applicant, first_name="Asta", seen=seen))
     answer = desk.post(page("user_change", applicant.pk), person_data(applicant, first_name="Ona", seen=seen))
-    assert "Kol rašėte, šį puslapį pakeitė coordinator@example.org" in answer.content.decode()
+    assert "Kol rašėte, šį puslapį pakeitė kitas asmuo" in answer.content.decode()
     assert User.objects.get(pk=applicant.pk).first_name == "Asta"
 
 

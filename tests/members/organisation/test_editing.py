@@ -143,6 +143,14 @@ def test_who_edits_as_staff_is_not_told_of_it(client, member, coordinator):
     assert (Member.objects.get().summary_lt, OutgoingMail.objects.count()) == ("Kita", 0)
 
 
+def test_a_change_that_the_history_lacks_is_blamed_on_nobody(client, member, people):
+    client.post(PAGE, opened(client, people[0]) | {"summary_lt": "Onos santrauka"})
+    petrass = opened(client, people[1])
+    Member.objects.update(public_contact="Jonas Jonaitis")
+    page = markup(client.post(PAGE, petrass | {"summary_lt": "Petro santrauka"}))
+    assert "Kol rašėte, šį puslapį pakeitė kitas asmuo" in page
+
+
 def test_of_two_who_edit_at_once_the_second_is_told_and_loses_nothing(client, member, people):
     onas = opened(client, people[0])
     petrass = opened(client, people[1])
