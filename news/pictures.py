@@ -12,7 +12,7 @@ from django.utils.translation import gettext
 
 from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.photos import large_file_name, resize_photo
-from cluster_portal.base.uploads.pictures import KeepsPicture
+from cluster_portal.base.uploads.pictures import PICTURE_TYPES, KeepsPicture
 from news.models import Picture, Post, PostQuerySet
 from news.text import picture_names_in
 
@@ -27,7 +27,7 @@ def resize_upload(upload: UploadedFile) -> Picture:
 
 
 class PostPictureField(UploadField[Picture]):
-    widget = KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})
+    widget = KeepsPicture(attrs={"accept": PICTURE_TYPES})
 
     def check(self, upload: UploadedFile) -> Picture:
         return resize_upload(upload)

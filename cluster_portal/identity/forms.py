@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import EditForm, ShownStateField, copy_data_with_value
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.fields import UploadField
-from cluster_portal.base.uploads.pictures import KeepsPicture
+from cluster_portal.base.uploads.pictures import LOGO_TYPES, PICTURE_TYPES, KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.logo import logo_svg_from_upload
 from cluster_portal.identity.models import OWN_OFFICE_FIELDS, OWN_OFFICE_NEEDS_IT, Identity
@@ -74,8 +74,8 @@ class IdentityForm(EditForm):
         field_classes = {"mark": MarkField, "picture": PictureField}
         labels = {"mark": _("Logo")}
         widgets = {
-            "mark": KeepsPicture(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
-            "picture": PictureInput(attrs={"accept": "image/png,image/jpeg,image/webp"}),
+            "mark": KeepsPicture(attrs={"accept": LOGO_TYPES}),
+            "picture": PictureInput(attrs={"accept": PICTURE_TYPES}),
             "primary_colour": COLOUR_INPUT,
             "signal_colour": COLOUR_INPUT,
             **{f"{name}_lt": forms.Textarea(attrs={"rows": 3}) for name in TEXTAREA_FIELDS},

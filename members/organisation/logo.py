@@ -10,12 +10,11 @@ from django.core.files.uploadedfile import UploadedFile
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.uploads.fields import UploadField
-from cluster_portal.base.uploads.pictures import KeepsPicture, reencode_in_sandbox
+from cluster_portal.base.uploads.pictures import LOGO_TYPES, KeepsPicture, reencode_in_sandbox
 
 LOGO_SIDE = 480
-LOGO_KINDS = ("image/svg+xml", "image/png", "image/jpeg", "image/webp")
 LOGO_HINT = _(
-    "Use a logo for a white background, where white letters would vanish. SVG, PNG, JPEG or WebP, up to 5 MB."
+    "Use a logo for a white background, where white letters would vanish. SVG, PNG, JPEG, WebP or AVIF, up to 5 MB."
 )
 
 
@@ -38,7 +37,7 @@ class LogoField(UploadField[ContentFile]):
     widget = LogoInput
 
     def widget_attrs(self, widget: forms.Widget) -> dict:
-        return {**super().widget_attrs(widget), "accept": ",".join(LOGO_KINDS)}
+        return {**super().widget_attrs(widget), "accept": LOGO_TYPES}
 
     def check(self, upload: UploadedFile) -> ContentFile:
         return resize_to_png(upload)

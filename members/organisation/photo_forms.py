@@ -19,7 +19,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.photos import resize_photo
-from cluster_portal.base.uploads.pictures import KeepsPicture
+from cluster_portal.base.uploads.pictures import PICTURE_TYPES, KeepsPicture
 from members.models import Member, MemberPhoto
 
 
@@ -33,7 +33,7 @@ class PhotosField(UploadField[MemberPhoto]):
     """A field for several uploaded photographs. It cleans to a list of unsaved `MemberPhoto` without a member."""
 
     # Without HEIC in this list, an iPhone converts its photographs to JPEG as it sends them.
-    widget = PhotosInput(attrs={"accept": "image/jpeg,image/png,image/webp"})
+    widget = PhotosInput(attrs={"accept": PICTURE_TYPES})
 
     def check(self, upload: UploadedFile) -> MemberPhoto:
         files = resize_photo(upload)
@@ -90,7 +90,9 @@ class GalleryForm(Prompts, forms.Form):
         megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
         new_photos = self.fields["new_photos"]
         if len(self.rows) < MemberPhoto.PER_MEMBER:
-            new_photos.help_text = gettext("Choose one or several: JPEG, PNG or WebP, up to %(max)d MB at a time.")
+            new_photos.help_text = gettext(
+                "Choose one or several: JPEG, PNG, WebP or AVIF, up to %(max)d MB at a time."
+            )
             new_photos.help_text %= megabytes
         else:
             new_photos.help_text = gettext("The page is full. To add a photograph, mark another for removal below.")

@@ -187,7 +187,7 @@ class ProposalForm(EditForm):
             self.stored["returned_at"] = self.instance.returned_at
             self.initial["seen"] = json.dumps(hash_field_values(self.stored))
         megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
-        self.fields["picture_file"].help_text = gettext("JPEG, PNG or WebP, up to %(max)d MB.") % megabytes
+        self.fields["picture_file"].help_text = gettext("JPEG, PNG, WebP or AVIF, up to %(max)d MB.") % megabytes
 
     def _limit_member_choices(self) -> None:
         """Limit the choice to the author's members, and hide it if there is only one.

@@ -75,7 +75,7 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
         ({"picture_alt_lt": ""}, "picture_alt_lt", "Aprašykite paveikslėlį"),
         ({"body_en": "Text"}, "picture_alt_en", "naujiena turi anglišką tekstą"),
         ({"picture": ""}, "picture", "Pasirinkite paveikslėlį. Jei jo nereikia, ištrinkite aprašymą."),
-        ({"picture": upload((10, 10), "GIF", "a.gif")}, "picture", "Tai ne PNG, JPEG ar WebP paveikslėlis."),
+        ({"picture": upload((10, 10), "GIF", "a.gif")}, "picture", "Tai ne PNG, JPEG, WebP ar AVIF paveikslėlis."),
         (
             {"picture": SimpleUploadedFile("a.png", png(7000, 7000))},
             "picture",

@@ -28,7 +28,7 @@ PICTURES = {
 }
 SIGNED = "application/vnd.etsi.asic-e+zip"
 # The widget attribute that tells the browser's file dialog which files to offer.
-ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc,.edoc,.bdoc"}
+ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.avif,.asice,.sce,.adoc,.edoc,.bdoc"}
 # PDF readers look for the header within this many bytes, because some programs write other data before it.
 PDF_MARK_WITHIN = 1024
 

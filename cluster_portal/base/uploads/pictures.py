@@ -1,5 +1,6 @@
 """Validation of uploaded pictures. They are re-encoded, so that only their pixels are stored."""
 
+import re
 from base64 import b64encode
 from math import sqrt
 
@@ -11,7 +12,7 @@ from cluster_portal.base.uploads import reencoding
 from cluster_portal.base.uploads.chosen import KeepsFiles
 from cluster_portal.base.uploads.sandbox import run_in_sandbox
 
-NO_PICTURE = gettext_lazy("This is not a PNG, JPEG or WebP picture.")
+NO_PICTURE = gettext_lazy("This is not a PNG, JPEG, WebP or AVIF picture.")
 # HEIC is not converted, because the wheels of pillow-heif contain x265, which is under the GPL. Its LGPL variant,
 # pi-heif, is discontinued and gets no security fixes.
 HEIC_PHOTO = gettext_lazy(
@@ -36,6 +37,11 @@ REFUSALS = {
 }
 # The signatures of HEIC photos, as iPhones take them. They begin at the fifth byte.
 HEIC = (b"ftypheic", b"ftypheix", b"ftyphevc", b"ftypmif1", b"ftypmsf1")
+# An AVIF picture is in the same container, and names its format among the first few "brands".
+AVIF = re.compile(rb".{4}ftyp(?:.{4}){0,7}avi[fs]", re.DOTALL)
+# The types of picture that a browser's file dialog offers.
+PICTURE_TYPES = "image/png,image/jpeg,image/webp,image/avif"
+LOGO_TYPES = f"image/svg+xml,{PICTURE_TYPES}"
 
 
 class KeepsPicture(KeepsFiles):
@@ -51,15 +57,15 @@ class KeepsPicture(KeepsFiles):
 
 
 def is_picture(content: bytes) -> bool:
-    """Return whether the content begins with the signature of a PNG (also an animated one), JPEG or WebP picture."""
-    if content.startswith((b"\x89PNG\r\n\x1a\n", b"\xff\xd8\xff")):
+    """Return whether the content begins with the signature of a PNG, JPEG, WebP or AVIF picture."""
+    if content.startswith((b"\x89PNG\r\n\x1a\n", b"\xff\xd8\xff")) or AVIF.match(content):
         return True
     return content.startswith(b"RIFF") and content[8:12] == b"WEBP"
 
 
 def is_heic(content: bytes) -> bool:
     """Return whether the content has the file signature of a HEIC photo, as iPhones take them."""
-    return content[4:12] in HEIC
+    return content[4:12] in HEIC and not AVIF.match(content)
 
 
 def reencode_in_sandbox(content: bytes, bytes_max: int, side: int = 0) -> bytes:
@@ -78,7 +84,7 @@ def run_reencoding(content: bytes, *arguments: int, accepts_svg: bool = False) -
         if not accepts_svg:
             raise ValidationError(NO_PICTURE, code="kind")
         if not reencoding.is_svg(content):
-            raise ValidationError(_("This is not an SVG, PNG, JPEG or WebP picture."), code="kind")
+            raise ValidationError(_("This is not an SVG, PNG, JPEG, WebP or AVIF picture."), code="kind")
     result = run_in_sandbox(reencoding.__file__, content, *arguments)
     if result.returncode == reencoding.REFUSED:
         reason, *numbers = result.stdout.decode().split()

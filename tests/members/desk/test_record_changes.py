@@ -204,7 +204,7 @@ def test_a_logo_from_svg_waits_is_seen_and_replaces_the_old_one_with_its_file(
 @pytest.mark.parametrize(
     ("content", "why"),
     [
-        (b"<html><body>SVG</body></html>", "Tai ne SVG, PNG, JPEG ar WebP"),
+        (b"<html><body>SVG</body></html>", "Tai ne SVG, PNG, JPEG, WebP ar AVIF"),
         (SVG.replace(b"<rect", b'<image href="file:///etc/hostname" width="9" height="9"/><rect'), "SVG piešinio"),
         (SVG.replace(b"<rect", b'<image href="requirements.txt" width="9" height="9"/><rect'), "SVG piešinio"),
         (SVG[:-20], "SVG piešinio"),

@@ -10,9 +10,11 @@ from unittest.mock import Mock
 
 import pytest
 from django.core.exceptions import ValidationError
+from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image, ImageCms
 
 from cluster_portal.base.uploads import pictures, reencoding, sandbox
+from cluster_portal.base.uploads.attachments import validate_attachment
 from cluster_portal.base.uploads.reencoding import SRGB, open_and_orient_picture, read_picture, reencode_picture
 from tests.support.malformed_files import png, png_of
 from tests.support.paths import CASES
@@ -166,6 +168,21 @@ def test_a_picture_that_would_take_much_memory_is_refused(what):
     assert refusal.value.code == code
 
 
+@pytest.mark.parametrize("brand", [b"avif", b"mif1"])
+def test_an_avif_picture_is_taken_as_a_logo_a_photograph_and_an_attachment(brand):
+    avif = encoded(Image.new("RGBA", (64, 32), (200, 10, 20, 128)), "AVIF")
+    # Some programs name the general format first, as HEIC photos do.
+    avif = avif[:8] + brand + avif[12:]
+    attachment = validate_attachment(SimpleUploadedFile("cechas.avif", avif))
+    assert (attachment.content_type, attachment.name.rpartition(".")[2]) == ("image/webp", "webp")
+    for stored in (
+        pictures.reencode_in_sandbox(avif, MEGABYTE, 480),
+        pictures.run_reencoding(avif),
+        attachment.content.read(),
+    ):
+        assert points(Image.open(io.BytesIO(stored)))[0] == pytest.approx((200, 10, 20, 128), abs=6)
+
+
 def test_the_refusal_names_the_largest_size_of_that_shape():
     [words] = pictures.too_many_pixels_error(8660, 5774, 16_000_000).messages
     assert "8660 × 5774" in words
@@ -179,6 +196,7 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
     largest = Image.new("RGBA", (4000, 4000), (10, 250, 20, 100))
     for content, side, size in (
         (encoded(largest, "WEBP", method=0, icc_profile=profile), 480, (480, 480)),
+        (encoded(largest, "AVIF", speed=10, subsampling="4:4:4", icc_profile=profile), 480, (480, 480)),
         (encoded(Image.new("RGB", (9248, 6936)), "JPEG", progressive=True, subsampling=0), 0, (4624, 3468)),
     ):
         assert Image.open(io.BytesIO(pictures.reencode_in_sandbox(content, MEGABYTE, side))).size == size
