@@ -29,6 +29,7 @@ from cluster_portal.mail.models import (
     MailFile,
     Subscription,
 )
+from cluster_portal.mail.roles import roles_by_address
 
 
 def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
@@ -98,10 +99,23 @@ def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
         "address": address,
         "announcement": Announcement(announcement).full_label,
         "has_left": Subscription.objects.filter(address=address, announcement=announcement, wanted=False).exists(),
+        "other_list": _other_list_with_news(address, announcement),
     }
     response = render_in_language(language, request, "mail/leave.html", context)
     response["X-Robots-Tag"] = "noindex"
     return response
+
+
+def _other_list_with_news(address: str, announcement: str) -> str:
+    """Return the other announcement by which the address gets news and invitations, or ""."""
+    held = roles_by_address([address])[address]
+    if announcement == Announcement.MAILINGS and "subscriber" in held:
+        return Announcement.NEWS
+    is_at_member = any(role.startswith("person:") for role in held)
+    wants_mailings = address not in Subscription.objects.refused(Announcement.MAILINGS)
+    if announcement == Announcement.NEWS and is_at_member and wants_mailings:
+        return Announcement.MAILINGS
+    return ""
 
 
 def email_preferences_view(request: HttpRequest) -> HttpResponseBase:

@@ -13,6 +13,7 @@ from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import LEAVE_SALT, BadAddress, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from news.models import Post
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 
@@ -20,8 +21,6 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def announce(applicant):
     """Return a function that announces a new member to the given email addresses and returns the emails."""
-    from tests.support import factories
-
     member = factories.member("Alfa")
     application = factories.submitted(applicant)
     application.member = member
@@ -145,6 +144,24 @@ def test_one_letter_for_all_is_each_ones_own_however_long_its_lines(announce, le
             assert mail.leave_url in words
             assert require_not_none(message.get_body([kind])).get_content().split() == words.split()
         assert b"leave.invalid" not in message_bytes(mail)
+
+
+@pytest.mark.parametrize(
+    ("announcement", "goes_on"),
+    [("mailings", "also subscribed to the news"), ("news", "also gets the coordinator’s emails to members")],
+)
+def test_a_representative_who_also_subscribes_is_told_what_goes_on(client, announcement, goes_on):
+    def leave(address):
+        token = signing.Signer(salt=LEAVE_SALT).sign_object([address, announcement, "en"])
+        return client.post(f"/mail/leave/{token}/", follow=True).text
+
+    factories.member(contact_email="a@example.org")
+    Subscription.objects.choose("a@example.org", "news", wanted=True, language="en")
+    assert goes_on in leave("a@example.org")
+    assert goes_on not in leave("stranger@example.org")
+    for each in ("mailings", "news"):
+        Subscription.objects.choose("a@example.org", each, wanted=False, language="en")
+    assert goes_on not in leave("a@example.org")
 
 
 @pytest.mark.parametrize("announcement", ["mailings", "news"])
