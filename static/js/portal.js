@@ -62,6 +62,15 @@ document.addEventListener("htmx:oobBeforeSwap", ({ target, detail }) => {
   }
 });
 
+// The last results must not pass for those of a search that has failed.
+for (const failure of ["htmx:sendError", "htmx:responseError"]) {
+  document.addEventListener(failure, async () => {
+    await press.ended;
+    document.getElementById("results").replaceChildren(document.getElementById("search-failed").content.cloneNode(true));
+    document.getElementById("count").textContent = "";
+  });
+}
+
 // A screen reader starts a new page at the focus, so move that to the errors or the result of the form that was sent.
 // The error summary is no alert, because it would then be read again.
 if (document.activeElement === document.body) {

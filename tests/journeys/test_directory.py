@@ -104,6 +104,18 @@ def test_typing_finds_and_the_map_goes_by_the_keyboard(page, live_server, member
     expect(page).to_have_url(re.compile("municipality=LT-25"))
 
 
+def test_a_failed_search_says_so_instead_of_showing_the_last_results(page, live_server, members):
+    page.goto(f"{live_server.url}/en/members/")
+    page.context.set_offline(True)
+    page.locator("#q").fill("optika")
+    expect(page.get_by_role("alert")).to_contain_text("The search failed")
+    expect(page.get_by_text("Alfa 0")).to_be_hidden()
+    page.context.set_offline(False)
+    page.locator("#q").press("Enter")
+    expect(page.locator(".results-head p")).to_have_text("1 member")
+    expect(page.get_by_text("The search failed")).to_be_hidden()
+
+
 def test_without_scripts(browser, live_server, members):
     context = browser.new_context(
         java_script_enabled=False, base_url=live_server.url, viewport={"width": 320, "height": 700}
