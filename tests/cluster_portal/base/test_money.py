@@ -24,6 +24,8 @@ from cluster_portal.base.money import CENT, AmountField, euros, parse_amount
         ("1,200.50", "1200.50"),
         ("1.200,50", "1200.50"),
         ("1 200 000", "1200000"),
+        ("3.200.000", "3200000"),
+        ("3,200,000", "3200000"),
         ("€600", "600"),
         ("600,00 €", "600"),
         ("600Eur", "600"),
@@ -39,6 +41,11 @@ def test_an_amount_is_read_as_people_type_it(language, typed, amount):
     "typed", ["€", "-5", "1e3", "NaN", "12 00", "1,2,3", "1.200.50", "1 200.000,5", "0.500", "6OO", "٦٠٠", "600 USD"]
 )
 def test_what_is_not_clearly_an_amount_is_refused(typed):
+    assert parse_amount(typed) is None
+
+
+@pytest.mark.parametrize("typed", ["3.200.000.50", "3.200,000", "3,200.000", "3.20.000"])
+def test_marks_that_contradict_each_other_are_refused(typed):
     assert parse_amount(typed) is None
 
 
