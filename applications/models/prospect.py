@@ -7,9 +7,9 @@ from django.contrib.contenttypes.fields import GenericRelation
 from django.db import models
 from django.db.models.functions import Lower
 from django.utils.translation import gettext_lazy as _
-from phonenumber_field.modelfields import PhoneNumberField
 
 from applications.models.application import Application, Status
+from cluster_portal.base.phones import PhoneField
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.desk.models import Note, Task
 
@@ -32,7 +32,7 @@ class Prospect(models.Model):
     )
     contact_name = LineField(_("contact person"), max_length=120, blank=True)
     email = AddressField(_("email address"), blank=True)
-    phone = PhoneNumberField(_("phone"), blank=True)
+    phone = PhoneField(_("phone"), blank=True)
     language = models.CharField(_("language of invitations"), max_length=2, choices=settings.LANGUAGES, default="lt")
     has_declined = models.BooleanField(_("said no, or wants no emails"), default=False)
     # This is never a draft, of which the desk must know nothing.

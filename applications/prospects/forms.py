@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Prospect
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.forms.prompts import WRITE_THE_NUMBER
+from cluster_portal.base.phones import WRITE_THE_NUMBER
 from cluster_portal.country.lt.search import normalised_name_words
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
@@ -41,8 +41,8 @@ class ProspectForm(EditForm):
         if not self.errors and not self.instance.pk and (member := self.member_of_same_name()):
             self.add_error("name", gettext("Already a member of the cluster: %(name)s") % {"name": member})
         # A foreign number without its code can pass for a Lithuanian one.
-        has_code = self.data.get("phone", "").lstrip(" (").startswith(("+", "00"))
-        if cleaned.get("phone") and cleaned.get("language") == "en" and not has_code:
+        phone = cleaned.get("phone")
+        if phone and cleaned.get("language") == "en" and not phone.raw_input.lstrip(" (").startswith(("+", "00")):
             self.add_error("phone", WRITE_THE_NUMBER)
         return cleaned
 

@@ -16,10 +16,10 @@ from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
-from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base import erased
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.phones import PhoneField
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
@@ -78,7 +78,7 @@ class User(AbstractBaseUser, PermissionsMixin):
     # Only the person and the coordinator's staff see these two, unless the person is `in_contacts`. Because they have
     # a `default`, a model form leaves them unchanged if a request omits them.
     job_title = LineField(_("job title"), max_length=100, blank=True, db_default="", default="")
-    phone = PhoneNumberField(_("phone"), blank=True, db_default="", default="")
+    phone = PhoneField(_("phone"), blank=True, db_default="", default="")
     # Whether the person has agreed to be listed in the members' contacts. It is None until they have answered.
     in_contacts = models.BooleanField(_("listed in the members’ contacts"), null=True, editable=False)
     is_staff = models.BooleanField(_("staff status"), default=False)

@@ -11,12 +11,10 @@ from django.utils.functional import Promise
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
-from phonenumber_field.formfields import PhoneNumberField
 
 # For these field types, the prompt also replaces the errors about an invalid value.
 STRICT_FIELDS = (forms.IntegerField, forms.DateField, forms.DateTimeField, forms.EmailField, forms.ChoiceField)
 INVALID_VALUE_CODES = ("invalid", "invalid_choice", "min_value", "max_value")
-WRITE_THE_NUMBER = _("Write the number with the country’s code, for example, +370 612 34567.")
 
 
 class Prompts(forms.BaseForm):
@@ -55,7 +53,7 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
     """Replace the field's generic "required" error with the message `prompt`, or with one built from its label.
 
     For numbers, dates, email addresses and choices, `prompt` also replaces the errors about an invalid value. Messages
-    that the field declares itself are kept, except a phone field's error for an invalid number.
+    that the field declares itself are kept.
     """
     messages: dict[str, Any] = field.error_messages
     if messages["required"] == _default_error_message(field, "required"):
@@ -64,8 +62,6 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
         for code in INVALID_VALUE_CODES:
             if messages.get(code) == _default_error_message(field, code):
                 messages[code] = prompt
-    if isinstance(field, PhoneNumberField):
-        messages["invalid"] = WRITE_THE_NUMBER
 
 
 def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None:
