@@ -11,9 +11,10 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.forms.editing import ShownStateField
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.money import AmountField, format_amount, parse_amount
+from cluster_portal.base.money import AmountField
 from members.figures.outliers import describe_tenfold_change
 from members.figures.totals import format_figure
 from members.models import YearlyFigures
@@ -25,27 +26,6 @@ if TYPE_CHECKING:
 MOST_EMPLOYEES = 999_999
 # This separates the figures in a hidden field.
 SEPARATOR = "|"
-
-
-class EmployeesField(forms.Field):
-    """A form field for a number of people, whose thousands may be separated as those of an amount are."""
-
-    widget = forms.TextInput(attrs={"inputmode": "numeric", "class": "amount", "autocomplete": "off"})
-    default_error_messages = {"invalid": gettext_lazy("Enter the number of people as a whole number, such as 25.")}
-
-    def prepare_value(self, value: object) -> object:
-        """Write a stored number as the user would type it. What the user has typed stays as it is."""
-        if isinstance(value, int):
-            return format_amount(value)
-        return value
-
-    def to_python(self, value: object) -> int | None:
-        if value is None or not str(value).strip():
-            return None
-        number = parse_amount(str(value))
-        if number is None or number > MOST_EMPLOYEES or number % 1:
-            raise ValidationError(self.error_messages["invalid"], "invalid")
-        return int(number)
 
 
 def _amount_field(label: StrOrPromise) -> AmountField:
@@ -74,7 +54,7 @@ class FiguresForm(Prompts, forms.Form):
     the form is refused once. For a submitted form, the caller must lock the members table before loading `figures`.
     """
 
-    employees = EmployeesField(label=capfirst(gettext_lazy("employees")), required=False)
+    employees = CountFormField(label=capfirst(gettext_lazy("employees")), max_value=MOST_EMPLOYEES, required=False)
     turnover = _amount_field(gettext_lazy("Turnover, €"))
     exports = _amount_field(gettext_lazy("Exports, €"))
     research = _amount_field(gettext_lazy("R&D spending, €"))

@@ -12,6 +12,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.counts import SmallCountField
 from cluster_portal.base.text.cleaning import LineField, WebsiteField
 
 PLACES_MAX = 1000
@@ -42,7 +43,7 @@ class EventDetails(models.Model):
     online_url = WebsiteField(
         _("link to join online"), max_length=ONLINE_URL_LENGTH, blank=True, default="", db_default=""
     )
-    places = models.PositiveSmallIntegerField(
+    places = SmallCountField(
         _("number of places"), null=True, blank=True, validators=[MinValueValidator(1), MaxValueValidator(PLACES_MAX)]
     )
     last_day = models.DateField(_("last day to register"), null=True, blank=True)

@@ -9,6 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
+from cluster_portal.base.counts import SmallCountField
 from cluster_portal.base.text.cleaning import LineField, LongTextField, WebsiteField
 from members.models import Member, User
 from members.models.organisation import TAG_LENGTH
@@ -68,7 +69,7 @@ class Proposal(models.Model):
     online_url = WebsiteField(
         _("link to join online"), max_length=ONLINE_URL_LENGTH, blank=True, default="", db_default=""
     )
-    places = models.PositiveSmallIntegerField(
+    places = SmallCountField(
         _("number of places"), null=True, blank=True, validators=[MinValueValidator(1), MaxValueValidator(PLACES_MAX)]
     )
     # These two fields belong to a partner search.

@@ -3,7 +3,6 @@
 from datetime import timedelta
 from typing import ClassVar
 
-from django import forms
 from django.urls import reverse
 from django.utils import formats, timezone
 from django.utils.html import format_html
@@ -20,6 +19,7 @@ from applications.terms import Progress
 from applications.workflow import balloting
 from applications.workflow.meetings import why_no_meetings
 from applications.workflow.transitions import Verb
+from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
@@ -133,7 +133,7 @@ class ExtendVoting(ApplicationStep):
         "reason": _("Write the reason; the founders will read it."),
     }
 
-    days = forms.IntegerField(label=_("How many days longer?"), min_value=1, max_value=90, initial=7)
+    days = CountFormField(label=_("How many days longer?"), min_value=1, max_value=90, initial=7)
     reason = textarea_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
 
     def preview(self) -> Preview:
@@ -181,7 +181,7 @@ class ReopenVoting(ExtendVoting):
     button = _("Let the founders vote again")
     done = _("The decision is reopened; the founders are being notified.")
 
-    days = forms.IntegerField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
+    days = CountFormField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
 
     def preview(self) -> Preview:
         if Progress(self.record).was_told:

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from stdnum import iban
 
+from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.forms.editing import OptimisticLockForm, copy_data_with_value, state_of_fields
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import ZERO, AmountField, euros
@@ -41,7 +42,7 @@ class FeeClassRow(Prompts, forms.Form):
     amount = AmountField(label=gettext_lazy("Yearly fee, €"), required=False)
     name_lt = SingleLineField(label=gettext_lazy("Name of the class"), max_length=100, required=False)
     name_en = SingleLineField(label=gettext_lazy("In English (optional)"), max_length=100, required=False)
-    from_employees = forms.IntegerField(
+    from_employees = CountFormField(
         label=gettext_lazy("From this many employees"), min_value=0, max_value=1_000_000, required=False
     )
     remove = forms.BooleanField(label=gettext_lazy("Remove this class"), required=False)
@@ -84,7 +85,7 @@ class FeeSettingsForm(OptimisticLockForm):
         max_length=60,
         widget=forms.TextInput(attrs={"autocomplete": "off", "spellcheck": "false"}),
     )
-    days_to_pay = forms.IntegerField(
+    days_to_pay = CountFormField(
         label=gettext_lazy("Days to pay"),
         help_text=gettext_lazy("They count from the day on which a notice is sent."),
         min_value=1,

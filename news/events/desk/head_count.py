@@ -6,6 +6,7 @@ from django import forms
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.counts import CountFormField
 from cluster_portal.desk.steps import Preview
 from members.models import User
 from news.events.desk import door
@@ -22,7 +23,7 @@ class EnterHeadCount(EventStep):
     log_message = gettext_noop("The head count was changed.")
     button = _("Save")
 
-    head_count = forms.IntegerField(
+    head_count = CountFormField(
         label=_("How many people came in all?"),
         help_text=_("Include those who are marked as present. Leave it empty to count only them."),
         required=False,
