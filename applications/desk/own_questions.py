@@ -21,6 +21,11 @@ from cluster_portal.desk.navigation import Link
 
 
 class FormQuestionForm(EditForm):
+    # This is shown once the form has refused choices that changed their translations.
+    corrects_pairs = forms.BooleanField(
+        label=_("I am correcting translations that were mixed up"), required=False, widget=forms.HiddenInput
+    )
+
     class Meta:
         widgets = {
             "kind": forms.RadioSelect({"class": "radiolist"}),
@@ -50,7 +55,18 @@ class FormQuestionForm(EditForm):
                 self.add_error("options_lt", gettext("Enter at least two choices, one to a line."))
             elif len(lines(cleaned["options_en"])) != len(lithuanian):
                 self.add_error("options_en", gettext("Enter as many choices as in Lithuanian."))
+            elif not cleaned.get("corrects_pairs"):
+                self._refuse_swapped_translations(lithuanian, lines(cleaned["options_en"]))
         return cleaned
+
+    def _refuse_swapped_translations(self, lithuanian: list[str], english: list[str]) -> None:
+        stored = dict(zip(lines(self.instance.options_lt), lines(self.instance.options_en), strict=False))
+        for choice, translation in zip(lithuanian, english, strict=True):
+            if choice in stored and translation != stored[choice] and translation in stored.values():
+                message = gettext("“%(lt)s” would be “%(en)s” in English. Put both lists in the same order.")
+                self.add_error("options_en", message % {"lt": choice, "en": translation})
+                self.fields["corrects_pairs"].widget = forms.CheckboxInput()
+                return
 
 
 @admin.register(FormQuestion)
@@ -75,7 +91,7 @@ class FormQuestionAdmin(DeskAdmin):
     def get_fields(self, request: HttpRequest, obj: FormQuestion | None = None) -> tuple[str, ...]:
         if obj is None:
             return ("kind", "label_lt", "label_en", "options_lt", "options_en", "is_required")
-        options = ["options_lt", "options_en"] if obj.kind == FormQuestion.Kind.CHOICE else []
+        options = ["options_lt", "options_en", "corrects_pairs"] if obj.kind == FormQuestion.Kind.CHOICE else []
         return ("label_lt", "label_en", *options, "is_required", "is_asked")
 
     def save_model(self, request: HttpRequest, obj: FormQuestion, form: forms.ModelForm, change: bool) -> None:

@@ -236,6 +236,28 @@ def test_a_list_needs_its_choices_in_both_languages(desk, mistake):
     assert list(page.context["adminform"].errors) == list(mistake)
 
 
+@pytest.mark.parametrize(
+    ("lithuanian", "english", "is_saved"),
+    [
+        ("Ne\nTaip", "Yes\nNo", False),
+        ("Taip\nNe", "No\nYes", False),
+        ("Ne\nTaip, žinoma", "Yes\nNo", False),
+        ("Gal\nTaip\nNe", "Yes\nNo\nMaybe", False),
+        ("Ne\nTaip", "No\nYes", True),
+        ("Gal\nTaip, žinoma\nNe", "Maybe\nYes\nNot yet", True),
+    ],
+)
+def test_choices_keep_their_translations_unless_these_are_being_corrected(desk, lithuanian, english, is_saved):
+    path = f"{QUESTIONS}{ask('choice', options_lt='Taip\nNe', options_en='Yes\nNo').pk}/change/"
+    page = desk.get(path)
+    assert page.context["adminform"].form["corrects_pairs"].is_hidden
+    page = desk.post(path, filled_in(page, "seen") | {"options_lt": lithuanian, "options_en": english})
+    assert (page.status_code == 302) == is_saved
+    if not is_saved:
+        assert not desk.post(path, filled_in(page, "seen")).context["adminform"].form["corrects_pairs"].is_hidden
+        assert desk.post(path, filled_in(page, "seen") | {"corrects_pairs": "on"}).status_code == 302
+
+
 def test_a_sixteenth_question_is_refused_whether_new_or_brought_back(desk):
     retired = ask("text", is_asked=False)
     asked = [ask("text") for _ in range(15)]
