@@ -150,21 +150,29 @@ class FiguresForm(Prompts, forms.Form):
         """Store the valid form as the member's own answer, which counts even if it gives no figure."""
         if self.changes or self.figures.answered_at is None:
             self._apply_changes()
+            self.figures.answered_at = timezone.now()
             self.figures.save()
 
     def save_at_desk(self) -> None:
-        """Store the valid form's changes. Clearing every figure takes the answer back, as after using a wrong row."""
+        """Store the valid form's changes. They count as the member's answer only if they leave nothing to ask for.
+
+        Clearing every figure takes the answer back, as after using a wrong row.
+        """
         if not self.changes:
             return
+        if self.figures.pk is None:
+            # The history records an unanswered row's figures only when they change.
+            self.figures.save()
         self._apply_changes()
         if not self.figures.known:
             self.figures.answered_at = None
+        elif self.figures.answered_at or len(self.figures.known) == len(YearlyFigures.FIELDS):
+            self.figures.answered_at = timezone.now()
         self.figures.save()
-        if self.figures.answered_at is None and self.figures.asked_at is None:
+        if not self.figures.known and self.figures.asked_at is None:
             # The empty row would show the member a request that nobody has made.
             self.figures.delete()
 
     def _apply_changes(self) -> None:
         for name, value in self.changes.items():
             setattr(self.figures, name, value)
-        self.figures.answered_at = timezone.now()

@@ -52,7 +52,7 @@ def open_request_or_latest_figures(member: Member) -> YearlyFigures | None:
     `yearly_figures`.
     """
     rows = sorted(member.yearly_figures.all(), key=lambda figures: figures.year, reverse=True)
-    requests = [figures for figures in rows if figures.asked_at or not figures.answered_at]
+    requests = [figures for figures in rows if figures.asked_at or figures.is_open_request]
     if requests and requests[0].is_open_request:
         return requests[0]
     return next(iter(rows), None)

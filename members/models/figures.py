@@ -33,7 +33,7 @@ Figure = int | Decimal | None
 class YearlyFigures(models.Model):
     """A member's figures for one year. Only that member and the desk may see them.
 
-    A row that has not been answered is a request.
+    A row that has not been answered is a request, unless the desk has typed figures into it and not asked yet.
     """
 
     FIELDS = ("employees", "turnover", "exports", "research")
@@ -47,7 +47,7 @@ class YearlyFigures(models.Model):
     research = EuroField(_("R&D spending"), max_digits=14, null=True, blank=True)
     # The time of the last email that asked the member for them.
     asked_at = models.DateTimeField(null=True, editable=False)
-    # The time at which the member or the desk last saved them. A member may answer without giving any figure.
+    # The time at which the answer was last saved. A member may answer without any figure, the desk only with all.
     answered_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
@@ -68,7 +68,7 @@ class YearlyFigures(models.Model):
             return False
         if self.asked_at:
             return self.asked_at > timezone.now() - self.REQUEST_LASTS
-        return self.year >= timezone.localdate().year - 1
+        return not self.known and self.year >= timezone.localdate().year - 1
 
     @property
     def known(self) -> dict[str, int | Decimal]:

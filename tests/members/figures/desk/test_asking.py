@@ -13,7 +13,8 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.figures.publishing import publish_totals
 from members.models import MemberInvitation, YearlyFigures, YearlyFiguresEvent
 from tests.support import desk_pages
-from tests.support.figures.factories import ASK, YEAR, answer, inputs, known, member, representative
+from tests.support.clients import browser_of
+from tests.support.figures.factories import ASK, TABLE, YEAR, answer, inputs, known, member, representative
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -55,6 +56,26 @@ def test_main_representatives_are_asked_once_and_those_who_cannot_be_are_named(c
     assert f"/en/my-organisation/alfa/figures/?year={YEAR}" in text
     assert nobodys.yearly_figures.get().asked_at is None
     assert [event.member for event in YearlyFiguresEvent.objects.filter(pgh_label="asked")] == [alfa]
+
+
+def test_a_member_is_asked_for_the_figures_that_the_desk_has_not_typed(desk):
+    alfa, beta = member("Alfa"), member("Beta")
+    owner = representative(alfa, email="ona@example.org")
+    representative(beta)
+    typed = {f"{alfa.pk}-employees": "12", **{f"{beta.pk}-{name}": "5" for name in YearlyFigures.FIELDS}}
+    desk.post(TABLE, inputs(desk.get(TABLE)) | typed)
+    assert not alfa.yearly_figures.get().is_open_request
+
+    desk.post(ASK, inputs(desk.get(ASK)))
+    assert emails() == [("figures_asked", "ona@example.org")]
+    desk.post(TABLE, inputs(desk.get(TABLE)) | {f"{alfa.pk}-exports": "0"})
+    assert alfa.yearly_figures.get().is_open_request
+
+    browser = browser_of(owner)
+    browser.post(FORM, inputs(browser.get(FORM)) | {"turnover": "900"})
+    desk.post(TABLE, inputs(desk.get(TABLE)) | {f"{alfa.pk}-employees": "13"})
+    assert known(alfa) == {"employees": 13, "turnover": 900, "exports": 0}
+    assert not alfa.yearly_figures.get().is_open_request
 
 
 def test_later_the_step_reminds_only_those_who_have_not_answered(client, coordinator):
