@@ -21,6 +21,7 @@ from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPo
 from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, list_url
 from members.desk.involvement import participation_caveat, took_part_in_year_q
+from members.figures.years import year_end_or_today
 from members.models import Member, ReceivedMessage
 
 if TYPE_CHECKING:
@@ -65,20 +66,15 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
     return rows
 
 
-def _year_end_or_today(year: int) -> date:
-    """Return the day on which a year's members are counted: 31 December, or today if the year is not over."""
-    return min(date(year, 12, 31), timezone.localdate())
-
-
 def _participating_members_and_total(year: int) -> tuple[list[int], int]:
     """Return the primary keys of the year's members that took part in something, and the number of all its members."""
-    members = Member.objects.on(_year_end_or_today(year)).order_by().annotate(took_part=took_part_in_year_q(year))
+    members = Member.objects.on(year_end_or_today(year)).order_by().annotate(took_part=took_part_in_year_q(year))
     took_part_by_pk = dict(members.values_list("pk", "took_part"))
     return [pk for pk, took_part in took_part_by_pk.items() if took_part], len(took_part_by_pk)
 
 
 def uncounted_members(year: int) -> QuerySet[Member]:
-    return uncounted_members_on(_year_end_or_today(year))
+    return uncounted_members_on(year_end_or_today(year))
 
 
 def uncounted_members_on(day: date) -> QuerySet[Member]:
@@ -101,7 +97,7 @@ def _undated_caveat(year: int) -> str:
 def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the members, and those of them that took part in something."""
     active, count = _participating_members_and_total(year)
-    url = f"{reverse(MEMBER_LIST)}?on={_year_end_or_today(year)}"
+    url = f"{reverse(MEMBER_LIST)}?on={year_end_or_today(year)}"
     caveat = _undated_caveat(year)
     key_label = npgettext("below a number", "Member", "Members", count)
     rows = [ReportRow(_("Members"), [count], url, is_key=True, is_at_year_end=True, caveat=caveat, key_label=key_label)]
@@ -154,7 +150,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         _("Memberships ended"): list(departed.values()),
     }
     if count <= ALL_NAMED_UP_TO and not (undated and uncounted_members(year).exists()):
-        named[_("All members")] = [member.name for member in Member.objects.on(_year_end_or_today(year))]
+        named[_("All members")] = [member.name for member in Member.objects.on(year_end_or_today(year))]
     for title, names in named.items():
         if names:
             parts.append(Prose(", ".join(names), title=f"{title} ({len(names)})"))
@@ -194,7 +190,7 @@ def _growth_chart(last_year: int, coverage: Coverage) -> BarChart | None:
     counts = Member.objects.aggregate(
         total=Count("pk"),
         undated=Count("pk", filter=Q(joined_on=None)),
-        **{str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_year_end_or_today(year)))) for year in years},
+        **{str(year): Count("pk", filter=Q(pk__in=Member.objects.on(year_end_or_today(year)))) for year in years},
     )
     if counts["undated"] > UNDATED_SHARE_MAX * counts["total"]:
         years = [year for year in years if year >= coverage.began.year]

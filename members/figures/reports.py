@@ -10,6 +10,7 @@ from cluster_portal.reports.tables import ReportRow, Value
 from members.figures.disclosure import published_totals
 from members.figures.stated_employees import sum_stated_employees
 from members.figures.totals import figure_label
+from members.figures.years import year_end_or_today
 from members.models import Member, PublishedTotal
 
 
@@ -53,10 +54,10 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 
 
 def describe_stated_employees(year: int) -> Prose | None:
-    """Give the home page's sum of employees. It is today's, so it says nothing about the years before the last."""
+    """Add up the employees of the year's members. The numbers are today's, so earlier years than the last get none."""
     if year < timezone.localdate().year - 1:
         return None
-    numbers = list(Member.objects.public().order_by().values_list("employees", flat=True))
+    numbers = [member.employees for member in Member.objects.on(year_end_or_today(year)).only("employees")]
     stated = sum_stated_employees(numbers)
     if stated is None:
         return None

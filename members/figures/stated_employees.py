@@ -12,7 +12,7 @@ class StatedEmployees(NamedTuple):
 
 
 def sum_stated_employees(numbers: Sequence[int | None]) -> StatedEmployees | None:
-    """Add up the numbers of all active members, if at least half of them state one."""
+    """Add up the numbers of all the members, if at least half of them state one."""
     stated = [number for number in numbers if number is not None]
     if not sum(stated) or 2 * len(stated) < len(numbers):
         return None

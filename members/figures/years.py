@@ -11,19 +11,28 @@ from cluster_portal.reports.permissions import selectable_years
 from members.models import Member, MembershipStep, PublishedTotal, YearlyFigures
 
 
+def year_end_or_today(year: int) -> date:
+    """Return the day on which a year's members are counted: 31 December, or today if the year is not over."""
+    return min(date(year, 12, 31), timezone.localdate())
+
+
 def members_at_year_end(year: int) -> QuerySet[Member]:
     """Return those who were members on the year's last day, or are members today if the year is not over.
 
     A current member whose joining date is unknown belongs to every year. Otherwise a cluster that has just imported its
     register without dates could ask nobody about last year. When such a member leaves, it keeps the years before.
     """
-    day = timezone.localdate()
-    if year < day.year:
-        day = date(year, 12, 31)
+    day = year_end_or_today(year)
     undated = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
     later_endings = MembershipStep.objects.filter(kind=MembershipStep.Kind.END, joined_on=None, day__gt=day)
     undated |= Q(pk__in=later_endings.values("member"))
     return Member.objects.unmerged().filter(Q(pk__in=Member.objects.on(day).values("pk")) | undated)
+
+
+def members_during(year: int) -> QuerySet[Member]:
+    """Return those who were members on any day of the year."""
+    left = Member.objects.left(date(year, 1, 1), date(year, 12, 31))
+    return Member.objects.filter(Q(pk__in=members_at_year_end(year).values("pk")) | Q(pk__in=left.values("pk")))
 
 
 def figures_of_year(year: int) -> QuerySet[YearlyFigures]:

@@ -8,6 +8,7 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.parts import Chapter, ChapterPart, Prose
 from cluster_portal.reports.tables import ReportRow, ReportTable, list_url
+from members.figures.years import members_during
 from news.models import CallPartner, Post
 
 
@@ -37,7 +38,8 @@ def _joint_projects_in_year(year: int) -> QuerySet[Post]:
 
 def _projects_with_members(year: int) -> list[tuple[Post, str]]:
     """Return each of the year's joint projects together with the names of the members that took part."""
-    partners = Prefetch("partners", CallPartner.objects.select_related("member").order_by("member__name"))
+    of_members = CallPartner.objects.filter(member__in=members_during(year))
+    partners = Prefetch("partners", of_members.select_related("member").order_by("member__name"))
     return [
         (post, ", ".join(map(str, post.partners.all())))
         for post in _joint_projects_in_year(year).prefetch_related(partners)

@@ -16,6 +16,7 @@ from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Listing
 from cluster_portal.reports.tables import ReportRow, list_url
+from members.figures.years import members_during
 from members.models import Member
 from news.models import Post, Registration
 from news.models.event import ATTENDANCE
@@ -51,7 +52,7 @@ def figures(year: int) -> list[ReportRow]:
     if any(_is_unrecorded(event.head_count, event.marked) for event in of_year):
         row = replace(row, shared_caveat=caveat)
     rows.append(row)
-    members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
+    members = list(members_during(year).filter(pk__in=present.values("member")).values_list("pk", flat=True))
     if members or are_all_named:
         url = list_url(Member, id__in=members)
         rows.append(ReportRow(_("Members that took part in events"), [len(members)], url, shared_caveat=caveat))

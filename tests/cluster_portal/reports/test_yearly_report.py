@@ -18,6 +18,7 @@ from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
 from cluster_portal.reports.permissions import first_recorded_day
+from cluster_portal.reports.tables import summary_figure_rows
 from members.figures.publishing import publish_totals
 from members.models import Fee, Member, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration
@@ -353,6 +354,37 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     publish_totals(year - 2, corrected=["employees"])
     [warning] = sentences(year - 1, title)
     assert warning.startswith("The members that answered differ")
+
+
+def former_member(joined_on: date, left_on: date, **fields) -> Member:
+    member = factories.member(joined_on=joined_on, status="former", **fields)
+    MembershipStep.objects.create(member=member, kind="end", day=left_on, joined_on=joined_on)
+    return member
+
+
+def test_the_sum_of_employees_is_that_of_the_members_which_the_report_lists(year):
+    for status in ("active", "active", "suspended"):
+        factories.member(joined_on=date(year - 3, 1, 1), employees=100, status=status)
+    factories.member(joined_on=date(year, 1, 4), employees=7)
+    former_member(date(year - 3, 1, 1), date(year, 1, 8), employees=50)
+    [public_sum] = parts(year - 1, "Members’ figures in total", Prose)
+    assert public_sum.text.endswith(": 350.")
+    assert public_sum.line.endswith("4 of 4.")
+
+
+def test_a_firm_that_was_no_member_in_the_year_is_not_among_the_members_that_took_part(year):
+    firms = [
+        factories.member("Alfa", joined_on=date(year - 3, 1, 1)),
+        former_member(date(year - 3, 1, 1), date(year - 1, 9, 1), name="Beta"),
+        former_member(date(year - 3, 1, 1), date(year - 2, 12, 20)),
+        factories.member(joined_on=date(year, 1, 4)),
+    ]
+    event(noon(year - 1, 2), firms)
+    project(date(year - 1, 3, 1), firms)
+    figures = {row.label: row.values for row in summary_figure_rows(year - 1)}
+    assert (figures["Participants in events"], figures["Members that took part in events"]) == ([4], [2])
+    [described] = parts(year - 1, "Joint projects of members", Prose)
+    assert described.line == "Members that took part: Alfa, Beta"
 
 
 def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_reports(year):
