@@ -2,7 +2,6 @@
 
 from datetime import timedelta
 
-from django.contrib.contenttypes.models import ContentType
 from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
@@ -16,11 +15,6 @@ from members.models import User
 from members.privacy.table_types import PersonalDataTable, make_user_email_filter
 
 IS_CONTACT = make_user_email_filter("email")
-
-
-def _about_prospects_of(user: User) -> Q:
-    prospects = Prospect.objects.filter(IS_CONTACT(user))
-    return Q(content_type=ContentType.objects.get_for_model(Prospect), object_id__in=prospects.values("pk"))
 
 
 def _describe_erasure(user: User) -> list[str]:
@@ -59,20 +53,6 @@ TABLES = [
         fields="created_at name met_at contact_name email phone language has_declined",
         of=IS_CONTACT,
         effects=_describe_erasure,
-    ),
-    PersonalDataTable(
-        key="prospect_notes",
-        model="desk.Note",
-        title=_("The coordinator’s notes about the prospect"),
-        fields="created_at day kind text",
-        of=_about_prospects_of,
-    ),
-    PersonalDataTable(
-        key="prospect_tasks",
-        model="desk.Task",
-        title=_("The coordinator’s tasks about the prospect"),
-        fields="created_at due_on text done_at",
-        of=_about_prospects_of,
     ),
 ]
 RULE = Rule(

@@ -37,7 +37,7 @@ class NoteQuerySet(AboutQuerySet):
 
 def is_about_person(record: models.Model | None) -> bool:
     """Return whether the notes and tasks about the record are in a person's download of their data."""
-    return record is not None and record._meta.model_name in ("user", "prospect")
+    return record is not None and record._meta.model_name == "user"
 
 
 def describe_readers(record: models.Model | None) -> str:

@@ -207,7 +207,7 @@ def _render_data_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
     return documents.render_record_pdf(
         _("My data"),
         f"{user} · {formats.date_format(timezone.localtime(), 'DATETIME_FORMAT')}",
-        _("Everything the portal holds about you. The other file contains the same data for other systems."),
+        _("Your data in the portal. The other file contains the same data for other systems."),
         chapters,
     )
 

@@ -102,14 +102,18 @@ def test_no_other_role_finds_a_note_in_a_page_a_pdf_an_email_or_a_download(desk,
     assert [name for name, text in texts if MARKER in text] == []
 
 
-def test_the_contact_person_downloads_the_notes_as_their_hint_says(desk, applicant, coordinator):
+def test_the_contact_person_downloads_the_card_but_never_the_notes(desk, applicant, coordinator, founders):
     prospect = noted_prospect(coordinator, email=applicant.email.upper())
-    factories.prospect("Kitas", email="kitas@example.org").notes.create(text="Svetima", author=coordinator)
+    assert "mato tik koordinatoriaus" in desk.get(f"/admin/applications/prospect/{prospect.pk}/").text
+    application = factories.voting(applicant, coordinator)
     text = download_as_text(applicant)
-    for words in (prospect.met_at, f"{MARKER} pastaboje", f"{MARKER} užduotyje"):
-        assert text.count(words) == 2
-    assert "Svetima" not in text
-    assert "gali perskaityti ir pats asmuo" in desk.get(f"/admin/applications/prospect/{prospect.pk}/").text
+    assert text.count(prospect.met_at) == 2
+    assert MARKER not in text
+    for founder in founders[:3]:
+        voting.cast_vote(application, founder.voter, "for")
+    admission.admit(application, coordinator)
+    by_staff, _document = downloaded(desk, reverse("admin:members_user_data", args=[applicant.pk]))
+    assert MARKER not in download_as_text(applicant) + download_as_text(coordinator) + str(by_staff)
 
 
 def test_an_erasure_and_forget_delete_only_that_persons_prospect(applicant, coordinator):
