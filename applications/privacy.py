@@ -19,6 +19,7 @@ from applications.models import (
     VoteHistory,
 )
 from applications.models.answers import ANSWERS, PERSONAL_FIELDS
+from applications.models.own_questions import blank_answers
 from applications.workflow.meetings import take_back_record
 from members.models import User
 from members.privacy.erasure import ErasureHook
@@ -31,8 +32,9 @@ from members.privacy.table_types import (
 )
 
 EFFECT = _(
-    "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"
-    " the name in the minutes of decisions."
+    "Drafts and the contact data in applications are erased. So are the files and the answers to the cluster’s"
+    " questions in this person’s applications that ended without an admission. The rest of what was submitted, votes"
+    " and history stay on record, and the name in the minutes of decisions."
 )
 
 
@@ -51,9 +53,19 @@ def _why_cannot_erase_user(user: User) -> str:
 
 
 def _erase_user_from_applications(user: User) -> None:
-    """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
+    """Delete the user's drafts with their files, and clear the contact person in their submitted applications.
+
+    Those that ended without an admission also lose their files and their answers to the cluster's questions.
+    """
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
+    for application in user.applications.exclude(status=Status.ADMITTED):
+        application.attachments.all().delete()
+        user.applications.filter(pk=application.pk).update(own_answers=blank_answers(application.own_answers))
+        for revision in application.revisions.all():
+            revision.own_answers = blank_answers(revision.own_answers)
+            revision.files = []
+            revision.save(update_fields=["own_answers", "files"])
 
 
 def erase_contact(address: str) -> int:
@@ -136,9 +148,7 @@ TABLES = [
         title=_("Files that you attached"),
         fields="application__name name size uploaded_at",
         of=lambda user: Q(application__applicant=user) & ~Q(role=Attachment.Role.TO_SIGN),
-        stays=(
-            "They go with a draft; others are part of what was decided on, for as long as the rule for old files says."
-        ),
+        stays="They are erased with their application above, unless it led to an admission.",
     ),
     PersonalDataTable(
         key="submitted_versions",

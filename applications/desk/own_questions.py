@@ -34,7 +34,7 @@ class FormQuestionForm(EditForm):
         }
         help_texts = {
             "kind": _("It cannot be changed later."),
-            "label_lt": _("Do not ask for personal data, because submitted answers cannot be erased."),
+            "label_lt": _("Do not ask for personal data, because the answers stay on record after an admission."),
             "options_lt": _(
                 "One to a line, in the same order in both languages. A draft loses a choice that you reword."
             ),

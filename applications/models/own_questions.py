@@ -85,17 +85,25 @@ class OwnAnswer(NamedTuple):
 
     @property
     def text(self) -> str:
-        if self.question.kind == FormQuestion.Kind.TICK:
+        # An erased tick is empty, which must not read as a refusal.
+        if self.question.kind == FormQuestion.Kind.TICK and self.value != "":
             return gettext("yes") if self.value else gettext("not ticked")
         text = str(self.value)
         return self.question.choices.get(text, text)
 
     def as_stored(self) -> StoredAnswer:
-        return {"question": model_to_dict(self.question, exclude=["is_asked", "position"]), "value": self.value}
+        value = self.value
+        if self.question.kind == FormQuestion.Kind.TICK:
+            value = bool(value)
+        return {"question": model_to_dict(self.question, exclude=["is_asked", "position"]), "value": value}
 
 
 def load_answers(stored: Sequence[StoredAnswer]) -> list[OwnAnswer]:
     return [OwnAnswer(FormQuestion(**entry["question"]), entry["value"]) for entry in stored]
+
+
+def blank_answers(stored: Sequence[StoredAnswer]) -> list[StoredAnswer]:
+    return [{"question": entry["question"], "value": ""} for entry in stored]
 
 
 class OwnAnswersField(PlainInMigrations, models.JSONField):

@@ -27,6 +27,11 @@ from members.models import Area, Municipality
 
 # An SQL template that removes the contact person's keys from the JSON expression given for `%s`.
 WITHOUT_CONTACT = f"%s - '{{{','.join(SECTION_FIELDS[Section.CONTACT])}}}'::text[]"
+# An SQL condition for an update that empties the answers to the cluster's questions, and keeps the questions.
+OWN_ANSWERS_BLANKED = (
+    "jsonb_path_query_array(NEW.own_answers, '$.question') = jsonb_path_query_array(OLD.own_answers, '$.question') "
+    "AND jsonb_path_query_array(NEW.own_answers, '$.value') <@ jsonb_build_array('')"
+)
 
 
 class AnswersField(PlainInMigrations, models.JSONField):
@@ -56,7 +61,10 @@ class RevisionQuerySet(models.QuerySet["Revision"]):
 
 
 class Revision(models.Model):
-    """A snapshot of an application as it was submitted. Later it can only lose its contact person or a file's name."""
+    """A snapshot of an application as it was submitted.
+
+    Later it can only lose its contact person, a file's name, or all its answers to the cluster's questions.
+    """
 
     application = models.ForeignKey(Application, models.CASCADE, related_name="revisions")
     number = models.PositiveSmallIntegerField(_("number"))
@@ -89,9 +97,11 @@ class Revision(models.Model):
                 name="kept_as_submitted",
                 operation=pgtrigger.Update,
                 condition=pgtrigger.Condition(
-                    f"(ROW(to_jsonb(OLD) - 'answers' - 'files', {WITHOUT_CONTACT % 'OLD.answers'}) IS DISTINCT FROM "
-                    f"ROW(to_jsonb(NEW) - 'answers' - 'files', {WITHOUT_CONTACT % 'NEW.answers'}) "
-                    "OR NOT NEW.files <@ OLD.files)"
+                    f"(ROW(to_jsonb(OLD) - 'answers' - 'files' - 'own_answers', {WITHOUT_CONTACT % 'OLD.answers'}) "
+                    "IS DISTINCT FROM "
+                    f"ROW(to_jsonb(NEW) - 'answers' - 'files' - 'own_answers', {WITHOUT_CONTACT % 'NEW.answers'}) "
+                    "OR NOT NEW.files <@ OLD.files "
+                    f"OR NOT (NEW.own_answers = OLD.own_answers OR {OWN_ANSWERS_BLANKED}))"
                 ),
             )
         ]

@@ -2,6 +2,7 @@
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import DatabaseError, transaction
 from django.test import Client
 from django.urls import reverse
 from lxml import html
@@ -11,15 +12,18 @@ from applications.models.answers import Readers
 from applications.models.own_questions import own_answers_of
 from applications.models.revision import answered_questions
 from applications.shown_answers import present_answers
-from applications.submitted_copy import render_revision_pdf
+from applications.submitted_copy import answers_by_section, render_revision_pdf
 from applications.vote_links import VoteLink
-from applications.workflow import balloting, joining
+from applications.workflow import admission, balloting, joining, voting
+from cluster_portal.operations import seals
+from members.privacy.erasure import anonymise, describe_erasure_effects
 from tests.support import factories
 from tests.support.applications.desk import url
 from tests.support.applications.own_questions import QUESTIONS, WORDS, ask, save_section, submit
 from tests.support.applications.terms import pdf
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
+from tests.support.members.privacy import NAME, named_in
 from tests.support.pdf import text as pdf_text
 from tests.support.uploads import PDF, jpeg
 
@@ -165,6 +169,56 @@ def test_applying_again_copies_only_texts_and_an_erased_document_keeps_its_name(
     assert values(draft) == GIVEN
     browser_of(draft.applicant).post(f"/prasymai/naujas/?from={draft.pk}", {"later": "1"})
     assert values(draft.applicant.applications.get(status="draft")) == ["Alfa ir Beta", "", "", ""]
+
+
+def test_an_erasure_empties_the_answers_and_files_of_a_withdrawn_application(
+    draft, names, coordinator, desk, django_capture_on_commit_callbacks
+):
+    answer_all(draft, names, text=NAME, document=pdf(f"{NAME}.pdf"))
+    submit(draft)
+    joining.request_information(draft, coordinator, "Kodėl?")
+    joining.resubmit(draft, draft.applicant, "Todėl.")
+    joining.withdraw(draft, draft.applicant)
+    seals.make_seal()
+    file = draft.attachments.get().file
+    assert "failai ir atsakymai į klasterio klausimus" in " ".join(describe_erasure_effects(draft.applicant))
+    with django_capture_on_commit_callbacks(execute=True):
+        anonymise(draft.applicant, coordinator)
+        assert file.storage.exists(file.name)
+    assert not file.storage.exists(file.name)
+    assert named_in() == set()
+    assert seals.broken_seal_times() == []
+    for revision in draft.revisions.all():
+        shown = dict(answers_by_section(revision))["Klasterio klausimai"]
+        assert [(answer.label, answer.text) for answer in shown] == [(one["label_lt"], "–") for one in WORDS.values()]
+    assert WORDS["text"]["label_lt"] in desk.get(f"/admin/applications/application/{draft.pk}/").text
+
+
+def test_an_erasure_leaves_the_answers_and_files_that_led_to_an_admission(draft, names, coordinator, founders):
+    answer_all(draft, names)
+    submit(draft)
+    balloting.open_voting(draft, coordinator)
+    for founder in founders[:3]:
+        voting.cast_vote(draft, founder.voter, "for")
+    admission.admit(draft, coordinator)
+    draft.applicant.representations.all().delete()
+    anonymise(draft.applicant, coordinator)
+    assert (values(draft), draft.attachments.count()) == (GIVEN, 1)
+    assert draft.revisions.get().own_answers == draft.own_answers
+
+
+def test_the_submitted_copy_takes_no_other_answer_and_loses_no_question(draft, names):
+    answer_all(draft, names)
+    submit(draft)
+    for changed in ([entry | {"value": "Kita"} for entry in draft.own_answers], []):
+        with pytest.raises(DatabaseError), transaction.atomic():
+            draft.revisions.update(own_answers=changed)
+
+
+def test_a_statement_that_was_never_opened_is_submitted_as_not_ticked(draft):
+    ask("tick", is_required=False)
+    submit(draft)
+    assert values(draft) == [False]
 
 
 def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft, names, coordinator):
