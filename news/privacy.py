@@ -13,7 +13,7 @@ from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
 from members.privacy.table_types import DownloadTable, PersonalDataTable
-from news.calls.privacy import erase_answers
+from news.calls.privacy import describe_erasure, erase_answers
 from news.events import privacy
 from news.events.registering import anonymise_registrations
 from news.models import CallAnswer, Registration
@@ -85,6 +85,7 @@ TABLES = [
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
         of=privacy.made_by_user_q,
         erase=lambda user: erase_answers(CallAnswer.objects.filter(privacy.erased_with_user_q(user))),
+        effects=lambda user: describe_erasure(CallAnswer.objects.filter(privacy.erased_with_user_q(user))),
     ),
 ]
 OF_MEMBER = [
