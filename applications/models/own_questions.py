@@ -71,31 +71,29 @@ class FormQuestion(models.Model):
 
 class StoredAnswer(TypedDict):
     question: Mapping[str, object]
-    value: str | bool
+    value: str | bool | None
 
 
 class OwnAnswer(NamedTuple):
     """An answer, which may be empty, with its question as it was asked. A document's `value` names its files."""
 
     question: FormQuestion
-    value: str | bool = ""
+    value: str | bool | None = ""
     files: Sequence[Attachment] = ()
     # In a draft, the question may have had other words when the answer was saved.
     is_for_other_words: bool = False
 
     @property
     def text(self) -> str:
-        # An erased tick is empty, which must not read as a refusal.
-        if self.question.kind == FormQuestion.Kind.TICK and self.value != "":
+        if self.value is None:
+            return ""
+        if self.question.kind == FormQuestion.Kind.TICK:
             return gettext("yes") if self.value else gettext("not ticked")
         text = str(self.value)
         return self.question.choices.get(text, text)
 
     def as_stored(self) -> StoredAnswer:
-        value = self.value
-        if self.question.kind == FormQuestion.Kind.TICK:
-            value = bool(value)
-        return {"question": model_to_dict(self.question, exclude=["is_asked", "position"]), "value": value}
+        return {"question": model_to_dict(self.question, exclude=["is_asked", "position"]), "value": self.value}
 
 
 def load_answers(stored: Sequence[StoredAnswer]) -> list[OwnAnswer]:
@@ -103,7 +101,8 @@ def load_answers(stored: Sequence[StoredAnswer]) -> list[OwnAnswer]:
 
 
 def blank_answers(stored: Sequence[StoredAnswer]) -> list[StoredAnswer]:
-    return [{"question": entry["question"], "value": ""} for entry in stored]
+    """Keep only the questions. An erased value is None, because an empty one would read as "not ticked"."""
+    return [{"question": entry["question"], "value": None} for entry in stored]
 
 
 class OwnAnswersField(PlainInMigrations, models.JSONField):

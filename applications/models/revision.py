@@ -30,7 +30,7 @@ WITHOUT_CONTACT = f"%s - '{{{','.join(SECTION_FIELDS[Section.CONTACT])}}}'::text
 # An SQL condition for an update that empties the answers to the cluster's questions, and keeps the questions.
 OWN_ANSWERS_BLANKED = (
     "jsonb_path_query_array(NEW.own_answers, '$.question') = jsonb_path_query_array(OLD.own_answers, '$.question') "
-    "AND jsonb_path_query_array(NEW.own_answers, '$.value') <@ jsonb_build_array('')"
+    "AND jsonb_path_query_array(NEW.own_answers, '$.value') <@ '[null]'"
 )
 
 

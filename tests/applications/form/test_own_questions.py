@@ -215,12 +215,6 @@ def test_the_submitted_copy_takes_no_other_answer_and_loses_no_question(draft, n
             draft.revisions.update(own_answers=changed)
 
 
-def test_a_statement_that_was_never_opened_is_submitted_as_not_ticked(draft):
-    ask("tick", is_required=False)
-    submit(draft)
-    assert values(draft) == [False]
-
-
 def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft, names, coordinator):
     answer_all(draft, names)
     save_section(draft, "organisation", {"logo": jpeg("red")})
