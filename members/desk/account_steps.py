@@ -16,6 +16,7 @@ from members.models import ErasureRequest, User
 from members.people import emails
 from members.people.email_addresses import current_and_past_addresses
 from members.privacy import erasure
+from members.privacy.anonymising import names_shared_with_others
 from members.privacy.table_types import records_about_user_q
 
 
@@ -65,7 +66,13 @@ class ErasePerson(Step[User]):
         return erasure.describe_erasure_obstacles(self.record)
 
     def preview(self) -> Preview:
-        return Preview(erasure.describe_erasure_effects(self.record))
+        # Only the desk is told, because users choose their own names and could find out whom the portal knows.
+        message = gettext(
+            "Somebody else is also called “%(name)s”. In emails to others and in the log, that name is erased only"
+            " beside this person’s address."
+        )
+        namesakes = [message % {"name": name} for name in sorted(names_shared_with_others(self.record))]
+        return Preview([*namesakes, *erasure.describe_erasure_effects(self.record)])
 
     def take(self, by: User) -> str:
         """Erase the person's data and return the success message.

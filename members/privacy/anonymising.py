@@ -22,7 +22,7 @@ from members.people import access
 from members.people.email_addresses import answers_by_old_address, current_and_past_addresses, users_with_address
 from members.people.named_fields import describe_contact_cleared
 from members.people.names import may_be_same_person
-from members.privacy.mentions import erase_mentions
+from members.privacy.mentions import erase_mentions, shared_names
 from members.privacy.table_types import (
     records_about_user_q,
     user_email_addresses,
@@ -78,6 +78,10 @@ def erase_from_emails_to_others(user: User) -> None:
     erase_mentions(_current_and_past_names(user), current_and_past_addresses(user))
 
 
+def names_shared_with_others(user: User) -> set[str]:
+    return shared_names(_current_and_past_names(user), current_and_past_addresses(user))
+
+
 def erase_from_log(user: User) -> None:
     """Replace the user's name and email address with a placeholder in the admin log.
 
@@ -85,11 +89,14 @@ def erase_from_log(user: User) -> None:
     """
     placeholder = f"person-{user.pk}"
     names = _current_and_past_names(user)
+    addresses = current_and_past_addresses(user)
+    shared = shared_names(names, addresses)
+    with_address = [f"{name} ({address})" for name in shared for address in addresses]
     LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
     # An entry about another account names its holder, who may be a namesake.
     about_others = Q(content_type=ContentType.objects.get_for_model(User)) & ~records_about_user_q(user)
     entries = LogEntry.objects.exclude(about_others & Q(object_repr__in=names))
-    for text in {*names, *current_and_past_addresses(user)}:
+    for text in [*with_address, *(names - shared), *addresses]:
         # A single name could also be another person's.
         if " " not in text and "@" not in text:
             continue

@@ -75,7 +75,7 @@ def describe_erasure_effects(user: User) -> list[str]:
         _("The password and the two-factor authentication are erased."),
         _("The record of log-ins is erased, and so is what the coordinator’s staff has noted about the account."),
         _("Emails that were sent to these addresses keep their subject and time, not the address and text."),
-        _("The full name and the addresses are also erased from the subjects and texts of emails to other people."),
+        _("The addresses are also erased from emails to other people. So is the full name, if nobody else has it."),
         _("The account is closed: nobody can log in to it again."),
     ]
     for member in members_user_acts_for(user).filter(pk__in=editing_roles_of(user).values("member")):

@@ -195,7 +195,7 @@ def test_erasure_takes_her_name_from_an_address_that_she_left_to_colleagues():
     move_account("ona", "nauja", "yes")
     anonymise(person)
     assert Member.objects.values_list("contact_name", "contact_email", "contact_phone").get() == ("", OLD, "")
-    assert CallAnswer.objects.get().name == ""
+    assert not CallAnswer.objects.exists()
 
 
 def test_a_colleagues_registration_stays_at_the_members_public_address():
@@ -234,7 +234,8 @@ def test_the_download_and_the_erasure_find_responses_by_key_or_by_address(member
     for number, (address, account) in enumerate([(OLD, person), (NEW, None), (OLD, None)]):
         fields = {"name": "Ona Onaitė", "email": address, "account": account}
         Registration.objects.create(post=factories.event(f"renginys-{number}"), **fields)
-        CallAnswer.objects.create(post=factories.call(f"paieska-{number}"), member=member, **fields)
+        call = factories.call(f"paieska-{number}", is_closed_early=True)
+        CallAnswer.objects.create(post=call, member=member, **fields)
     assert [table.rows(person).count() for table in TABLES if table.key in ("registrations", "call_answers")] == [2, 2]
     anonymise(person)
     for model in (Registration, CallAnswer):

@@ -5,8 +5,11 @@ from io import StringIO
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.core.management import call_command
+from django.urls import reverse
 from django.utils.html import escape
+from lxml import html
 
+from applications.workflow import joining
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
@@ -14,13 +17,14 @@ from cluster_portal.mail.words import SUBJECT_LENGTH, Words
 from members.mail.mailings import create_draft_mailing
 from members.models import Member
 from members.people.voters import create_voter
-from members.privacy.erasure import anonymise
+from members.privacy.erasure import anonymise, describe_erasure_effects
 from tests.support import factories
 from tests.support.members.privacy import ADDRESS, NAME, named_in
 from tests.support.news.access import move_account, represent
 
 pytestmark = pytest.mark.django_db
 ERASED = "[personal data erased]"
+SHARED = "„Ona Jonaitė“ yra ir kito žmogaus vardas bei pavardė"
 ONA = {"first_name": "Ona", "last_name": "Jonaitė"}
 
 
@@ -71,11 +75,52 @@ def test_a_name_is_found_where_html_escapes_it():
     assert "Hara" not in stored().html
 
 
-def test_a_namesake_keeps_the_name_before_her_own_address():
-    factories.person("kita@example.org", **ONA)
-    queue("Ona Jonaitė (kita@example.org), Ona Jonaitė")
-    anonymise(factories.person(**ONA))
-    assert stored().subject == f"Ona Jonaitė (kita@example.org), {ERASED}"
+NAMESAKES = {
+    "account": lambda: factories.person(first_name="ONA", last_name="JONAITĖ"),
+    "member": lambda: factories.member(contact_name="Ona Jonaitė", contact_email="kita@example.org"),
+    "application": lambda: factories.submitted(factories.person(), contact_name="Ona Jonaitė"),
+    "prospect": lambda: factories.prospect(contact_name="Ona Jonaitė"),
+    "guest": lambda: factories.event().registrations.create(
+        name="Ona Jonaitė", email="kita@example.org", status="coming"
+    ),
+}
+
+
+@pytest.mark.parametrize("namesake", NAMESAKES)
+def test_a_shared_name_stays_in_emails_drafts_and_the_log_and_only_the_desk_is_told(desk, coordinator, namesake):
+    NAMESAKES[namesake]()
+    person = factories.person("ona@example.org", **ONA)
+    text = "Ona Jonaitė (ona@example.org), Ona Jonaitė"
+    queue(text)
+    mailing = create_draft_mailing(Member.objects.none(), coordinator, text_en=text)
+    entry = LogEntry.objects.create(user=coordinator, action_flag=2, object_repr=text)
+    assert SHARED in desk.get(reverse("admin:members_user_anonymise", args=[person.pk])).text
+    assert SHARED not in " ".join(describe_erasure_effects(person))
+    anonymise(person)
+    mailing.refresh_from_db()
+    entry.refresh_from_db()
+    assert stored().subject == mailing.text_en == f"{ERASED}, Ona Jonaitė"
+    assert entry.object_repr == f"person-{person.pk}, Ona Jonaitė"
+
+
+@pytest.mark.parametrize("form", ["{}, {}", "{} <{}>", "{}\n{}", "{1} ({0})"])
+def test_forget_replaces_a_shared_name_beside_the_address_however_they_are_joined(form):
+    NAMESAKES["account"]()
+    factories.member(contact_name="Ona Jonaitė", contact_email="ona@example.org")
+    queue(f"Ona Jonaitė thanks {form.format('Ona Jonaitė', 'ona@example.org')}")
+    call_command("forget", "ona@example.org", stdout=StringIO())
+    assert f"Ona Jonaitė thanks {form.format(ERASED, ERASED)}" in stored().text
+    assert html.fromstring(stored().html).findall(".//p")[1].text_content().count("Jonaitė") == 1
+
+
+def test_a_person_is_not_her_own_namesake_under_her_firms_address(desk):
+    contact = {"contact_name": "Ona Jonaitė", "contact_email": "info@example.org"}
+    person = represent(factories.member(**contact), "ona", **ONA)
+    joining.withdraw(factories.submitted(person, **contact), person)
+    queue("Ona Jonaitė")
+    assert SHARED not in desk.get(reverse("admin:members_user_anonymise", args=[person.pk])).text
+    anonymise(person)
+    assert stored().subject == ERASED
 
 
 @pytest.mark.parametrize("field", ["contact_email", "sender_address"])
