@@ -20,7 +20,7 @@ from sentry_sdk.transport import Transport
 
 from applications.models import Vote
 from applications.vote_links import VoteLink
-from cluster_portal.base.requests.masking import TokenFilter, mask_link_tokens, mask_sentry_event
+from cluster_portal.base.requests.masking import TokenFilter, clean_error_report, mask_link_tokens
 from cluster_portal.base.requests.middleware import SECRETS
 from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.folder import ROOT
@@ -276,7 +276,7 @@ def test_neither_the_portals_log_nor_its_error_reports_hold_a_token(settings):
     # The default integrations would patch Django for all later tests, and a stack trace would quote this one.
     client = sentry_sdk.Client(
         "http://key@127.0.0.1/1",
-        before_send=mask_sentry_event,
+        before_send=clean_error_report,
         transport=Kept,
         default_integrations=False,
         attach_stacktrace=False,
