@@ -4,6 +4,7 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
@@ -14,8 +15,10 @@ from cluster_portal.desk.steps import Preview
 from members.fees import ledger
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.desk.choices import UnpaidFeesField, unpaid_fees
+from members.fees.notices import format_short_member_list
+from members.fees.recorded_money import ask_if_recorded, statement_payments
 from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
-from members.models import Payment, User
+from members.models import Fee, Member, Payment, User
 from members.models.fees import FeeQuerySet
 
 if TYPE_CHECKING:
@@ -44,7 +47,6 @@ class RecordPayment(FeeStep):
     prompts = {
         "amount": gettext_lazy("Enter the amount that was received."),
         "day": gettext_lazy("Enter the day on which the money was received."),
-        "is_other_money": gettext_lazy("If it is the same money, go back: it is recorded already."),
     }
 
     amount = AmountField(
@@ -53,14 +55,18 @@ class RecordPayment(FeeStep):
         least=CENT,
     )
     day = day_until_today_field(gettext_lazy("Received on"))
-    is_other_money = forms.BooleanField(label=gettext_lazy("This is not money that a bank statement has recorded"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.left or None
-        from_statements = self.record.payments.filter(reverses=None, bank_entry__isnull=False)
-        if not any(payment.remaining for payment in from_statements):
-            del self.fields["is_other_money"]
+        if not self.is_bound:
+            ask_if_recorded(self, [Payment(fee=self.record, amount=self.record.left, day=timezone.localdate())])
+
+    def clean(self) -> dict[str, Any]:
+        amount = self.cleaned_data.get("amount", ZERO)
+        day = self.cleaned_data.get("day", timezone.localdate())
+        ask_if_recorded(self, [Payment(fee=self.record, amount=amount, day=day)])
+        return super().clean()
 
     def preview(self) -> Preview:
         """Say what is left to pay and what has been recorded, so that no payment is typed in a second time."""
@@ -115,7 +121,28 @@ class MarkSeveralPaid(YearStep):
         field.error_messages["invalid_choice"] = self.stale
 
     def unpaid_fees_of_year(self) -> FeeQuerySet:
-        return unpaid_fees().filter(year=self.year)
+        return unpaid_fees().filter(year=self.year).exclude(member__in=self._left_out_members())
+
+    def _left_out_members(self) -> QuerySet[Member]:
+        recorded = statement_payments().filter(Q(fee__year=self.year) | Q(day__year=self.year))
+        unpaid = Fee.objects.unpaid().filter(year=self.year, member__in=recorded.values("fee__member"))
+        return Member.objects.filter(pk__in=unpaid.values("member"))
+
+    def _describe_left_out_members(self) -> list[str]:
+        members = list(self._left_out_members())
+        if not members:
+            return []
+        message = _(
+            "These members are left out, because a bank statement has recorded money of theirs in that year:"
+            " %(members)s. Record any other payment on its fee’s page."
+        )
+        return [message % {"members": format_short_member_list(members)}]
+
+    def clean(self) -> dict[str, Any]:
+        if day := self.cleaned_data.get("day"):
+            ticked = self.cleaned_data.get("fees", [])
+            ask_if_recorded(self, [Payment(fee=fee, amount=fee.left, day=day) for fee in ticked])
+        return super().clean()
 
     def state(self) -> str:
         return sha256(repr(list(self.unpaid_fees_of_year().values_list("pk", "amount", "paid"))).encode()).hexdigest()
@@ -123,7 +150,7 @@ class MarkSeveralPaid(YearStep):
     def obstacles(self) -> list[str]:
         if self.unpaid_fees_of_year().exists():
             return []
-        return [_("No fee of this year is unpaid.")]
+        return self._describe_left_out_members() or [_("No fee of this year is unpaid.")]
 
     def preview(self) -> Preview:
         return Preview(
@@ -131,6 +158,7 @@ class MarkSeveralPaid(YearStep):
                 _("For each ticked fee, a payment of all that is left is recorded."),
                 _("Nobody is emailed about this."),
                 _("If a bank statement shows these payments later, you are asked whether they are the same money."),
+                *self._describe_left_out_members(),
                 *may_have_paid_warnings(self.unpaid_fees_of_year()),
             ]
         )

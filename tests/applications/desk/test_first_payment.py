@@ -21,7 +21,7 @@ from members.fees import ledger
 from members.fees.desk.settings import SwitchFeesOff
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.yearly_amounts import members_without_yearly_fee, suggest_yearly_fees
-from members.models import Billing, FeeClass, FeeSettings, FeeSettingsEvent, Payment
+from members.models import BankEntry, Billing, FeeClass, FeeSettings, FeeSettingsEvent, Payment
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
@@ -297,6 +297,17 @@ def test_a_returning_members_booked_money_is_shown_and_covers_its_fees(applicati
     assert books(application)[1:] == [("yearly", 2025, 50, 50)]
     assert not promises_notice()
     assert not Task.objects.exists()
+
+
+def test_a_returning_members_money_from_a_statement_is_not_typed_in_again_unasked(application, desk, former):
+    entry = BankEntry.objects.create(key="k", day=PAID_ON, amount=300)
+    fees.payment(fees.fee(former, year=2024), "300", day=PAID_ON, bank_entry=entry)
+    address = url(application, "admit")
+    page = desk.post(address, {**filled_in(desk.get(address), "paid"), **ARRIVED})
+    assert Payment.objects.count() == 1
+    assert 'name="is_other_money"' in page.text
+    desk.post(address, {**filled_in(page, "paid"), "is_other_money": "on"})
+    assert Payment.objects.count() == 2
 
 
 def test_staff_without_fees_record_no_money_and_leave_a_task(application, coordinator, credit):

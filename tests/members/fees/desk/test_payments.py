@@ -140,3 +140,82 @@ def test_money_from_a_statement_is_not_typed_in_again_without_a_word(desk):
     assert ledger.balance(open_fee.member) == 300
     assert desk.post(url, {**data, "is_other_money": "on"}).status_code == 302
     assert ledger.balance(open_fee.member) == 0
+
+
+def from_statement(paid_fee, amount="600", day=DAY):
+    entry = BankEntry.objects.create(key=f"{paid_fee.pk} {day}", day=day, amount=Decimal(amount))
+    return payment(paid_fee, amount, day=day, bank_entry=entry)
+
+
+@pytest.mark.parametrize(
+    ("amount", "days", "is_asked"),
+    [("50", 31, True), ("50", -31, True), ("50", 32, False), ("600", 300, True), ("600", 310, False)],
+)
+def test_money_on_another_fee_is_asked_about_if_a_statement_has_a_near_or_equal_credit(desk, amount, days, is_asked):
+    other = fee(from_statement(fee(year=2024)).fee.member, year=2023)
+    from_statement(fee(year=2024), amount, DAY + timedelta(days))
+    url, data = opened(desk, "fee-pay", other.pk)
+    data |= {"amount": amount, "day": DAY + timedelta(days)}
+    page = desk.post(url, data)
+    assert other.payments.exists() != is_asked
+    if is_asked:
+        assert "2024-03-01" in page.context["step"]["is_other_money"].help_text
+        desk.post(url, {**data, "is_other_money": "on"})
+        assert other.payments.count() == 1
+
+
+@pytest.mark.parametrize("amount", ["600", "200"])
+def test_a_split_credit_is_known_by_its_whole_amount_and_by_its_parts(desk, amount):
+    credit = from_statement(fee(year=2024))
+    second, third = (fee(credit.fee.member, year=year) for year in (2022, 2023))
+    url, data = opened(desk, "fees-undo", credit.pk)
+    desk.post(url, {**data, "cause": "moved", "other_fee": second.pk, "amount": "200"})
+    url, data = opened(desk, "fee-pay", third.pk)
+    page = desk.post(url, {**data, "amount": amount, "day": DAY + timedelta(100)})
+    assert list(page.context["step"].errors) == ["is_other_money"]
+
+
+def test_a_credit_that_was_undone_raises_no_question(desk):
+    credit = from_statement(fee(year=2024))
+    url, data = opened(desk, "fees-undo", credit.pk)
+    desk.post(url, {**data, "cause": "mistake"})
+    url, data = opened(desk, "fee-pay", credit.fee_id)
+    assert desk.post(url, {**data, "day": DAY}).status_code == 302
+
+
+@pytest.mark.parametrize(("is_same_fee", "days", "is_asked"), [(True, 99, True), (False, 9, True), (False, 99, False)])
+def test_a_refund_from_a_statement_is_not_typed_in_again_unasked(desk, coordinator, is_same_fee, days, is_asked):
+    credit = from_statement(fee(year=2024), "700")
+    debit = BankEntry.objects.create(key="debit", day=DAY, amount=-100)
+    refund = ledger.build_reversal(
+        credit, Payment.Cause.RETURNED, day=DAY, by=coordinator, amount=Decimal(100), bank_entry=debit
+    )
+    ledger.record_payments([refund])
+    paid = credit if is_same_fee else from_statement(fee(credit.fee.member, year=2023))
+    url, data = opened(desk, "fees-undo", paid.pk)
+    data |= {"cause": "returned", "amount": "90", "day": DAY + timedelta(days)}
+    if is_asked:
+        assert list(desk.post(url, data).context["step"].errors) == ["is_other_money"]
+        data["is_other_money"] = "on"
+    assert desk.post(url, data).status_code == 302
+
+
+def test_marking_several_leaves_out_and_names_members_with_money_from_a_statement_in_that_year(desk):
+    partly_paid = from_statement(fee(year=2024), "100", date(2025, 6, 1)).fee
+    paid_elsewhere = fee(from_statement(fee(year=2023)).fee.member, year=2024)
+    url = reverse("admin:fees-mark-paid", args=[2024])
+    assert partly_paid.member.name in " ".join(desk.get(url).context["obstacles"])
+    offered = fee(year=2024)
+    page = desk.get(url)
+    assert list(page.context["step"].fields["fees"].queryset) == [offered]
+    assert paid_elsewhere.member.name in " ".join(page.context["preview"].lines)
+    desk.post(url, {"fees": [paid_elsewhere.pk], "day": DAY})
+    assert not Payment.objects.filter(bank_entry=None).exists()
+
+
+def test_marking_several_asks_about_a_credit_of_the_year_before(desk):
+    open_fee = fee(from_statement(fee(year=2023), day=date(2023, 12, 28)).fee.member, year=2024)
+    url, data = opened(desk, "fees-mark-paid", 2024)
+    data |= {"fees": [open_fee.pk], "day": DAY}
+    assert list(desk.post(url, data).context["step"].errors) == ["is_other_money"]
+    assert desk.post(url, {**data, "is_other_money": "on"}).status_code == 302
