@@ -9,6 +9,9 @@ from dataclasses import dataclass
 from datetime import date, datetime, time
 from decimal import Decimal
 
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext as _
+
 # Some banks start a whole day at 00:00:01.
 START_OF_DAY = time(0, 1)
 
@@ -58,6 +61,13 @@ class Coverage:
             return False
         return self.starts_during(day) and earlier.end <= self.start
 
+    def may_differ_from(self, earlier: Coverage, day: date) -> bool:
+        """Return whether the statement need not repeat the earlier one: a period is missing, or the order reversed."""
+        if self.is_notification:
+            return False
+        has_periods = (self.start or self.end) and (earlier.start or earlier.end)
+        return not has_periods or earlier.continues_statement(self, day)
+
 
 class EqualPaymentCounter:
     """A counter that gives each of a file's equal payments its own key, and a repeated payment the same key again."""
@@ -66,12 +76,21 @@ class EqualPaymentCounter:
         self.latest: dict[str, tuple[Coverage, str]] = {}
 
     def assign_key(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:
-        """Return the key of the file's next payment, given its `first_occurrence_key` and its statement."""
+        """Return the key of the file's next payment, given its `first_occurrence_key` and its statement.
+
+        Raise ValidationError if the file does not show whether it repeats an earlier payment.
+        """
         key = first
         if first in self.latest:
             earlier, earlier_key = self.latest[first]
             # A reference that comes again in another statement names the same payment.
             if coverage is earlier or (not has_reference and coverage.continues_statement(earlier, day)):
                 key = next_occurrence_key(earlier_key)
+            elif not has_reference and coverage.may_differ_from(earlier, day):
+                message = _(
+                    "The file has several statements with an equal transfer, and does not show whether it was made once"
+                    " or twice. Download one statement for the whole period, and upload that."
+                )
+                raise ValidationError(message)
         self.latest[first] = (coverage, key)
         return key

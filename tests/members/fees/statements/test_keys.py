@@ -4,6 +4,7 @@ from datetime import date
 from decimal import Decimal
 
 import pytest
+from django.core.exceptions import ValidationError
 
 from members.fees.statements.keys import next_occurrence_key
 from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
@@ -88,7 +89,6 @@ def hours(start, end):
 @pytest.mark.parametrize(
     ("tag", "first", "second", "count"),
     [
-        ("Stmt", {}, {"name": "2"}, 1),
         ("Stmt", {"end": "2025-03-04T00:00:00"}, {"name": "2", "start": "2025-03-04T00:00:01"}, 1),
         ("Rpt", hours("00:00", "12:00"), hours("08:00", "18:00"), 1),
         ("Rpt", hours("00:00", "12:00"), hours("12:00", "18:00"), 2),
@@ -102,6 +102,20 @@ def test_statements_in_one_file_repeat_a_payment_unless_one_follows_the_other(ta
     assert [each.key for each in found.entries] == keys(entry() * count)
     referenced = entry(reference="R1")
     assert len(read(document(section(referenced, **first), section(referenced, **second), tag=tag)).entries) == 1
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [({}, {}), ({}, hours("00:00", "12:00")), (hours("12:00", "18:00"), hours("00:00", "12:00"))],
+)
+def test_a_file_is_refused_if_its_statements_may_not_repeat_an_equal_payment(first, second):
+    def count(one, other):
+        return len(read(document(section(one, **first), section(other, "2", **second))).entries)
+
+    with pytest.raises(ValidationError, match="vieną išrašą"):
+        count(entry(), entry())
+    assert count(entry(), entry("9")) == 2
+    assert count(entry(reference="R1"), entry(reference="R1")) == 1
 
 
 def test_a_payment_is_ambiguous_without_a_reference_in_a_file_that_may_omit_others_of_its_day():
