@@ -17,7 +17,7 @@ from cluster_portal.base.money import ZERO, AmountField, euros
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.identity.current import identity
 from members.fees.classes import classes_with_employee_ranges
-from members.models import FeeClass, FeeSettings
+from members.models import FeeClass, FeeSettings, Member
 
 CLASSES_MAX = 15
 SETTINGS_FIELDS = ("payee", "iban", "days_to_pay", "entry_fee")
@@ -171,6 +171,7 @@ class FeeSettingsForm(OptimisticLockForm):
     def clean(self) -> dict[str, Any]:
         """Check the classes, and refuse the form once if it would overwrite what somebody has saved meanwhile."""
         self._validate_classes()
+        self._validate_removals()
         if any(row.errors for row in self.class_rows):
             self.add_error(None, _("Nothing was saved. Correct what is marked below."))
         # The second of two presses finds its own values stored.
@@ -202,6 +203,18 @@ class FeeSettingsForm(OptimisticLockForm):
             # A first class without a number is most likely meant for the smallest members.
             smallest = rows[0] if rows[0].cleaned_data["from_employees"] is None else rows_by_size[min(rows_by_size)]
             smallest.add_error("from_employees", message)
+
+    def _validate_removals(self) -> None:
+        """Refuse to remove a class that was chosen for a current member, whose fee would change unnoticed."""
+        kept_pks = {row.cleaned_data.get("pk") for row in self.class_rows}
+        current = Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+        for fee_class in self.classes:
+            if fee_class.pk not in kept_pks and (members := current.filter(billing__fee_class=fee_class)):
+                message = _(
+                    "The class “%(name)s” cannot be removed, because it was chosen for these members: %(members)s."
+                    " First choose another in their billing details."
+                )
+                self.add_error(None, message % {"name": fee_class, "members": ", ".join(map(str, members))})
 
     def _is_stored_already(self) -> bool:
         settings, classes = self._stored_values()

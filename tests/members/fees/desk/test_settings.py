@@ -215,3 +215,17 @@ def test_no_waiting_email_names_the_old_account(desk):
     desk.post(URL, {**filled_in(desk.get(URL), "iban"), "iban": "LT601010012345678901"})
     check_unsent_emails()
     assert not OutgoingMail.objects.unsent().exists()
+
+
+@pytest.mark.parametrize("removal", [{"remove": "on"}, {"amount": "", "name_lt": ""}])
+def test_a_class_that_was_chosen_for_a_current_member_cannot_be_removed(desk, removal):
+    schools = by_size()[-1]
+    for name, status in (("Kolegija", "active"), ("Licėjus", "suspended"), ("Gimnazija", "former")):
+        Billing.objects.create(member=factories.member(name, status=status), fee_class=schools)
+    data = filled_in(desk.get(URL), "iban") | {f"class-3-{name}": value for name, value in removal.items()}
+    page = desk.post(URL, data)
+    assert page.status_code == 422
+    assert "Kolegija, Licėjus." in markup(page)
+    Billing.objects.exclude(member__status="former").delete()
+    desk.post(URL, data)
+    assert schools not in FeeClass.objects.all()
