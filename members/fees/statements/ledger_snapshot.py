@@ -5,6 +5,7 @@ from datetime import date
 from decimal import Decimal
 from hashlib import sha256
 
+from django.db.models.functions import Coalesce
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
@@ -17,6 +18,7 @@ from members.models import (
     Fee,
     FeeSettings,
     Member,
+    MemberEvent,
     Payment,
     PaymentNotice,
     ReplacedPayment,
@@ -24,7 +26,7 @@ from members.models import (
 )
 
 _FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "due_on", "invoice_number")
-_MEMBER_COLUMNS = ("name", "legal_name", "company_code", "number")
+_MEMBER_COLUMNS = ("name", "legal_name", "company_code", "number", "mistaken_names")
 
 
 class LedgerSnapshot:
@@ -48,6 +50,14 @@ class LedgerSnapshot:
             for year, sequence, fee_pk in PaymentNotice.objects.values_list("year", "sequence", "fee")
             if fee_pk in self.fees
         }
+        # `Member.former_names` lacks a name that is part of the current one, as "Alfa" is of "Alfa Group".
+        revisions = MemberEvent.objects.values_list(Coalesce("pgh_obj__merged_into", "pgh_obj"), "name", "legal_name")
+        self.names_in_history = [
+            (name, pk)
+            for pk, *names in revisions.order_by().distinct()
+            for name in names
+            if pk in self.members and name not in self.members[pk].mistaken_names
+        ]
         self.cluster_names = [
             *(Identity.objects.values_list("name_lt", "name_en", "official_name_lt").first() or ()),
             *FeeSettings.objects.values_list("payee", flat=True),

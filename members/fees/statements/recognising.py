@@ -42,9 +42,10 @@ class Recogniser:
         self.words_of = cache(name_words_without_legal_form)
         self.invoices = InvoiceIndex(books.fees.values())
         self.names_in_purposes = NameIndex(books.cluster_names)
-        # These three lead to the primary keys of members.
+        # These four lead to the primary keys of members.
         self.codes: dict[str, set[int]] = defaultdict(set)
         self.names: dict[frozenset[str], set[int]] = defaultdict(set)
+        self.former_names: dict[frozenset[str], set[int]] = defaultdict(set)
         self.ibans: dict[str, set[int]] = defaultdict(set)
         for member in books.members.values():
             if member.company_code:
@@ -53,6 +54,11 @@ class Recogniser:
                 self.names_in_purposes.add(name, member.pk)
                 if words := name_words_without_legal_form(name):
                     self.names[words].add(member.pk)
+        for name, member_pk in books.names_in_history:
+            words = self.words_of(name)
+            if words and words not in self.names:
+                self.former_names[words].add(member_pk)
+                self.names_in_purposes.add(name, member_pk)
         for key, entry in books.entries.items():
             if entry.payer_iban and entry.amount > 0:
                 self.ibans[entry.payer_iban] |= {fee.member_id for fee in books.fees_paid_by_entry(key)}
@@ -80,10 +86,12 @@ class Recogniser:
         by_iban = self.ibans.get(entry.payer_iban, set())
         in_purpose = [pk for code in _COMPANY_CODE.findall(purpose) for pk in self.codes.get(code, ())]
         debtors = [*self.codes.get(entry.debtor_code, ()), *self.names.get(self.words_of(entry.debtor_name), ())]
+        debtors += self.former_names.get(self.words_of(entry.debtor_name), ())
         pointed_to[MatchReason.INVOICE] = _member_pks_of_fees(invoiced)
         pointed_to[MatchReason.ON_BEHALF] = [*debtors, *self.names_in_purposes.find_members(words)]
         pointed_to[MatchReason.CODE] = [*in_purpose, *by_code]
-        pointed_to[MatchReason.NAME] = sorted(by_name)
+        # Another firm may have taken a former name, so that proposes a member but proves no payer.
+        pointed_to[MatchReason.NAME] = sorted(by_name or self.former_names.get(self.words_of(entry.payer_name), ()))
         # An accounting office pays for many members. If the entry names one of them, it does not point to the others.
         if all(by_iban.isdisjoint(members) for members in pointed_to.values()):
             pointed_to[MatchReason.IBAN] = sorted(by_iban)

@@ -519,3 +519,29 @@ def test_a_dismissal_does_not_hide_an_equal_payment_that_takes_over_its_key(firs
     assert only(training).dismissal is Dismissal.NOT_A_FEE
     whole_day = [replace(entry(), key=training.key), replace(training, key=next_occurrence_key(training.key))]
     assert [finding.dismissal for finding in match_entries(whole_day).findings] == [None, None]
+
+
+def renamed(old_name, name, **fields):
+    member = asked(factories.member(old_name)).member
+    Member.objects.filter(pk=member.pk).update(name=name, **fields)
+    return member
+
+
+@pytest.mark.parametrize("name", ["Naujas vardas", "UAB „Senas malūnas“ ir partneriai"])
+@pytest.mark.parametrize(
+    "fields",
+    [{"payer_name": "SENAS MALUNAS UAB"}, {"debtor_name": "Senas malūnas"}, {"purpose": "Už UAB Senas malūnas"}],
+)
+def test_a_former_name_proposes_its_member_as_a_question(name, fields):
+    member = renamed("UAB „Senas malūnas“", name)
+    finding = only(entry(**{"purpose": "Mokestis", "payer_name": "Kitas", **fields}))
+    assert (list(finding.member_pks), finding.preselected) == ([member.pk], None)
+
+
+def test_a_former_name_proves_no_payer_and_gives_way_to_a_current_name(first):
+    renamed("Senas malūnas", "Naujas vardas")
+    assert only(entry(purpose="MP-2024-002", payer_name="Senas malūnas")).doubt is Doubt.UNKNOWN_PAYER
+    renamed("Žalia plokštė", "Kitas vardas")
+    assert only(entry()).preselected
+    renamed("Klaidingas", "Teisingas", mistaken_names=["Klaidingas"])
+    assert not only(entry(purpose="", payer_name="Klaidingas")).member_pks
