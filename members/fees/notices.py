@@ -20,7 +20,7 @@ from members.fees.account import load_member_account
 from members.fees.collectable import collectable_fees, fees_on_hold, fees_with_old_account
 from members.fees.issuing import draft_notices, last_day_to_pay, reissue_notice_if_outdated
 from members.fees.mail.emails import email_nothing_left_to_pay, email_notices
-from members.fees.mail.lookups import notice_known_to_member
+from members.fees.mail.lookups import last_emailed_notices, notice_known_to_member
 from members.fees.mail.recipients import Payer, payer_of, payers_by_member
 from members.fees.notice_pdf import prepare_notices_pdf
 from members.models import Fee, Member, PaymentNotice, User
@@ -191,7 +191,7 @@ def _sendable_fees_in_notice_order(fees: Sequence[Fee]) -> FeeQuerySet:
 def render_notice_emails(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]:
     """Render the email with these notices, without queuing it."""
     preview = MailPreview()
-    email_notices(payer, notices, pdfs={}, put=preview)
+    email_notices(payer, notices, last_emailed_notices([notice.fee for notice in notices]), pdfs={}, put=preview)
     return preview.letters
 
 
@@ -210,6 +210,7 @@ def _email_notices_to_members(notices: list[PaymentNotice]) -> SentNotices:
     for notice in notices:
         by_payer[notice.fee.member_id].append(notice)
     payers = payers_by_member(by_payer.keys())
+    emailed = last_emailed_notices([notice.fee for notice in notices])
     # The PDFs take half of the time, and Typst lets other threads run while it typesets.
     with batching_emails(), ThreadPoolExecutor(2) as threads:
         pdfs: dict[int, dict[str, Future[AttachedFile]]] = defaultdict(dict)
@@ -217,5 +218,5 @@ def _email_notices_to_members(notices: list[PaymentNotice]) -> SentNotices:
             for language in {recipient.language for recipient in payer.recipients}:
                 pdfs[pk][language] = threads.submit(prepare_notices_pdf(by_payer[pk], language))
         for pk, payer in payers.items():
-            email_notices(payer, by_payer[pk], pdfs[pk])
+            email_notices(payer, by_payer[pk], emailed, pdfs[pk])
     return SentNotices(notices, [payer.member for payer in payers.values() if not payer.recipients])

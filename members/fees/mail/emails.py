@@ -19,7 +19,6 @@ from members.fees.mail.lookups import (
     NOTICE,
     REMAINING_DEBT,
     fee_topic,
-    last_emailed_notice,
     notice_known_to_member,
 )
 from members.fees.mail.recipients import Payer
@@ -30,15 +29,22 @@ Put = Callable[..., None]
 
 
 def email_notices(
-    payer: Payer, notices: Sequence[PaymentNotice], pdfs: Mapping[str, Future[AttachedFile]], put: Put = queue_mails
+    payer: Payer,
+    notices: Sequence[PaymentNotice],
+    emailed: Mapping[int, PaymentNotice],
+    pdfs: Mapping[str, Future[AttachedFile]],
+    put: Put = queue_mails,
 ) -> None:
-    """Email a member these notices, with their PDF in each recipient's language. They must name the same account."""
+    """Email a member these notices, with their PDF in each recipient's language. They must name the same account.
+
+    `emailed` has the `last_emailed_notices` of their fees.
+    """
     first_day = min(notice.due_on for notice in notices)
     context = {
         "numbers": ", ".join(notice.number for notice in notices),
         # The text is written later, in each recipient's language.
         "fees": lambda: "\n\n".join(
-            [*_describe_new_account(notices), *(_describe_notice(notice, first_day) for notice in notices)]
+            [*_describe_new_account(notices, emailed), *(_describe_notice(notice, first_day) for notice in notices)]
         ),
         "amount": sum(notice.to_pay for notice in notices),
         "day": first_day,
@@ -105,7 +111,7 @@ def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> lis
     return lines
 
 
-def _describe_new_account(notices: Sequence[PaymentNotice]) -> list[str]:
+def _describe_new_account(notices: Sequence[PaymentNotice], emailed: Mapping[int, PaymentNotice]) -> list[str]:
     """Return paragraphs on how the bank details differ from those in the member's previous notices."""
     new = notices[0]
     earlier = []
@@ -113,7 +119,7 @@ def _describe_new_account(notices: Sequence[PaymentNotice]) -> list[str]:
         others = [other for other in notice.fee.notices.all() if (other.payee, other.iban) != (new.payee, new.iban)]
         if others:
             # A notice that no email has brought may have gone on paper.
-            earlier.append(last_emailed_notice(notice.fee) or others[-1])
+            earlier.append(emailed.get(notice.fee_id, others[-1]))
     changes = []
     if payees := [other.payee for other in earlier if other.payee != new.payee]:
         message = _("The payee has changed: it is now %(new)s instead of %(old)s.")

@@ -41,13 +41,13 @@ def last_emailed_at_annotation() -> Subquery:
 
 
 def notice_known_to_member(fee: Fee) -> PaymentNotice:
-    return last_emailed_notice(fee) or fee.notices.latest("pk")
+    return last_emailed_notices([fee]).get(fee.pk) or fee.notices.latest("pk")
 
 
-def last_emailed_notice(fee: Fee) -> PaymentNotice | None:
-    """Return the latest of a fee's notices that has left the outbox, if one has."""
-    gone = fee_emails_of_members([fee.member_id]).filter(kind=NOTICE, status__in=GONE)
-    for notice in fee.notices.order_by("-pk"):
-        if gone.filter(facts__contains={"fees": [{"notice": notice.pk}]}).exists():
-            return notice
-    return None
+def last_emailed_notices(fees: Collection[Fee]) -> dict[int, PaymentNotice]:
+    """Return the latest notice of each fee that has left the outbox, by the fee's primary key. Prefetch `notices`."""
+    emails = fee_emails_of_members({fee.member_id for fee in fees})
+    gone = emails.filter(kind=NOTICE, status__in=GONE, facts__has_key="fees")
+    notice_pks = {stated["notice"] for facts in gone.values_list("facts", flat=True) for stated in facts["fees"]}
+    notices = [notice for fee in fees for notice in fee.notices.all() if notice.pk in notice_pks]
+    return {notice.fee_id: notice for notice in sorted(notices, key=lambda notice: notice.pk)}

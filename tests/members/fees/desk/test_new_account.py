@@ -1,6 +1,8 @@
 """Tests that a new payee or IBAN reaches everybody who has an unpaid notice."""
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
@@ -111,3 +113,17 @@ def test_a_mistyped_account_that_is_changed_back_replaces_no_notice(desk):
     FeeSettings.objects.update(iban=NEW_IBAN)
     save_settings(desk, iban=fees.IBAN)
     assert "notices-to-replace" not in waits(desk)
+
+
+def test_more_members_need_no_more_queries(desk):
+    counts = []
+    for names, iban in ((["a"], NEW_IBAN), (["b", "c", "d"], "LT647044001231465456")):
+        for name in names:
+            resend_notice(sent_fee(name), fees.staff_member())
+        OutgoingMail.objects.update(status=OutgoingMail.Status.SENT, sent_at=timezone.now())
+        with CaptureQueriesContext(connection) as queries:
+            FeeSettings.objects.update(iban=iban)
+            confirm(desk, desk.get(reverse("admin:fees-new-notices", args=[timezone.localdate().year])))
+        counts.append(len(queries))
+    assert len(emails()) == 4
+    assert counts[1] <= counts[0]
