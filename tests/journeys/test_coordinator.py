@@ -86,7 +86,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("link", "Nariai")
     desk.locator("summary", has_text="Ko trūksta").click()
     hand.press("link", "Logotipo")
-    hand.press("link", "Rašyti šiems nariams")
+    hand.press("button", "Rašyti šiems nariams")
     desk.locator("[name=subject_lt]").fill("Jūsų logotipas")
     desk.locator("#id_text_lt_editor").fill("Įkelkite logotipą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")

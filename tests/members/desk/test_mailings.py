@@ -152,6 +152,17 @@ def test_a_new_one_goes_to_all_members_and_to_no_former_one(desk):
     assert set(sent()) == {"a@example.org"}
 
 
+def test_the_lists_one_button_writes_to_the_ticked_members_or_else_to_all_that_are_listed(desk):
+    alfa, beta, _other = (factories.member(name) for name in ("Medis Alfa", "Medis Beta", "Gama"))
+    listing = reverse("admin:members_member_changelist") + "?q=medis"
+    page = desk.get(listing).text
+    assert page.count("Rašyti šiems nariams") == 1
+    assert reverse("admin:members_mailing_add") + "?q=" not in page
+    for ticked, reached in (([beta.pk], [beta]), ([], [alfa, beta])):
+        page = desk.post(listing, {"action": ["", "write"], "index": 1, "_selected_action": ticked}, follow=True)
+        assert list(page.context["members"]) == reached
+
+
 def test_it_is_begun_from_a_filtered_list_and_reaches_those_in_it(desk):
     alfa = factories.member("Alfa")
     beta = factories.member("Beta", summary_en="Beta")
@@ -160,8 +171,6 @@ def test_it_is_begun_from_a_filtered_list_and_reaches_those_in_it(desk):
         Member.objects.filter(pk=member.pk).update(summary_lt="Narys")
     Member.objects.filter(name="Gama").update(summary_lt="Narys", status="former")
     add = reverse("admin:members_mailing_add")
-    link = f'href="{add}?lacks=english"'
-    assert link in desk.get(reverse("admin:members_member_changelist") + "?lacks=english").content.decode()
     reached = {
         "?lacks=english": ["Alfa"],
         "": ["Alfa", "Beta"],
