@@ -11,7 +11,7 @@ from django.utils import timezone
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.tasks import forget_snoozed
 from members.fees.reminders import PAUSE_AFTER_REMINDER, debtors, fees_not_reminded_lately, sums_to_remind_of
-from members.models import Fee, Member, Transfer
+from members.models import Fee, Mailing, Member, Transfer
 from tests.support import desk_pages, factories
 from tests.support.fees.factories import fee, fee_settings, notice, payment
 from tests.support.markup import markup
@@ -45,6 +45,18 @@ def test_the_list_of_members_shows_balances_and_filters_by_them(desk):
         assert cells.count(cell) == 1
     assert list(desk.get(MEMBERS, {"fees": "unpaid"}).context["cl"].result_list) == [late.member, unsent.member]
     assert list(desk.get(MEMBERS, {"fees": "overdue"}).context["cl"].result_list) == [late.member]
+
+
+@pytest.mark.parametrize("query", ["?fees=unpaid", "?fees=overdue&status__exact=active"])
+def test_a_list_of_debtors_leads_to_the_reminder_and_to_no_letter_that_other_staff_would_see(desk, query):
+    late = fee()
+    notice(late, due_in=-1)
+    for ticks in ({}, {"_selected_action": late.member_id}, {"_selected_action": late.member_id, "select_across": 1}):
+        page = desk.post(MEMBERS + query, {"action": "write", "index": 0, **ticks}, follow=True)
+        assert not Mailing.objects.exists()
+        assert reverse("admin:fees-remind", args=[late.year]) in page.text
+    desk.post(reverse("admin:members_mailing_add") + query, {"subject_lt": "Skola", "text_lt": "Sumokėkite."})
+    assert not Mailing.objects.filter(members=late.member).exists()
 
 
 def test_a_members_overview_shows_its_balance_and_notices(desk):
