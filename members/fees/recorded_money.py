@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import timedelta
 from decimal import Decimal
+from typing import TYPE_CHECKING, TypedDict
 
 from django import forms
 from django.db.models import OuterRef, QuerySet, Subquery, Sum
@@ -12,15 +13,21 @@ from cluster_portal.base.required import require_not_none
 from members.fees.statements.findings import MONTH
 from members.models import Payment
 
+if TYPE_CHECKING:
+    from django_stubs_ext import WithAnnotations
+
 # This is less than a year, so that last year's equal fee raises no question.
 TEN_MONTHS = timedelta(days=306)
 
 
-def statement_payments() -> QuerySet[Payment]:
-    """Return the payments and refunds from statements that have not been undone.
+class Share(TypedDict):
+    """How much of a bank's entry counts for a payment's fee. It is negative for a refund."""
 
-    `share` is how much of the bank's entry counts for the row's fee. It is negative for a refund.
-    """
+    share: Decimal
+
+
+def statement_payments() -> QuerySet[WithAnnotations[Payment, Share]]:
+    """Return the payments and refunds from statements that have not been undone."""
     rows = Payment.objects.filter(bank_entry=OuterRef("bank_entry"), fee=OuterRef("fee"))
     share = Subquery(rows.values("fee").annotate(total=Sum("amount")).values("total"))
     return Payment.objects.filter(bank_entry__isnull=False).annotate(share=share).exclude(share=0)
@@ -35,7 +42,7 @@ def ask_if_recorded(form: forms.Form, typed: Sequence[Payment]) -> None:
     found = [
         f"{row.bank_entry} ({row.fee})"
         for row in rows.select_related("bank_entry", "fee__member")
-        if any(_may_repeat(one, row, row.share) for one in typed)
+        if any(_may_repeat(one, row) for one in typed)
     ]
     if not found:
         return
@@ -47,10 +54,10 @@ def ask_if_recorded(form: forms.Form, typed: Sequence[Payment]) -> None:
         form.add_error("is_other_money", _("If it is the same money, go back: it is recorded already."))
 
 
-def _may_repeat(typed: Payment, recorded: Payment, share: Decimal) -> bool:
-    if typed.fee.member_id != recorded.fee.member_id or (typed.amount < 0) != (share < 0):
+def _may_repeat(typed: Payment, recorded: WithAnnotations[Payment, Share]) -> bool:
+    if typed.fee.member_id != recorded.fee.member_id or (typed.amount < 0) != (recorded.share < 0):
         return False
     entry = require_not_none(recorded.bank_entry)
     gap = abs(typed.day - entry.day)
-    is_equal = typed.amount in (share, entry.amount)
+    is_equal = typed.amount in (recorded.share, entry.amount)
     return typed.fee_id == recorded.fee_id or gap <= MONTH or (is_equal and gap <= TEN_MONTHS)

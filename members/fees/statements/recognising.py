@@ -91,7 +91,7 @@ class Recogniser:
         pointed_to[MatchReason.ON_BEHALF] = [*debtors, *self.names_in_purposes.find_members(words)]
         pointed_to[MatchReason.CODE] = [*in_purpose, *by_code]
         # Another firm may have taken a former name, so that proposes a member but proves no payer.
-        pointed_to[MatchReason.NAME] = sorted(by_name or self.former_names.get(self.words_of(entry.payer_name), ()))
+        pointed_to[MatchReason.NAME] = sorted(by_name or self.former_names.get(self.words_of(entry.payer_name), set()))
         # An accounting office pays for many members. If the entry names one of them, it does not point to the others.
         if all(by_iban.isdisjoint(members) for members in pointed_to.values()):
             pointed_to[MatchReason.IBAN] = sorted(by_iban)
