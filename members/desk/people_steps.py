@@ -5,7 +5,7 @@ from typing import Any, cast
 
 from django import forms
 from django.core.exceptions import ValidationError
-from django.utils.translation import gettext, gettext_noop
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.steps import Preview, Step
@@ -13,7 +13,7 @@ from members.desk.contacts import Contact, contacts_of
 from members.desk.person_fields import email_field, name_field, phone_field
 from members.models import Member, Representative, User
 from members.people.change_preview import describe_change
-from members.people.changes import NOBODY, PeopleChange, contact_person_of
+from members.people.changes import CONTACT_CHANGED, NOBODY, PeopleChange, contact_person_of
 from members.people.corrected_addresses import AddressCorrection, make_up_for_missed_emails
 from members.people.email_addresses import current_and_past_addresses
 from members.people.entered import EnteredPerson, split_job_title
@@ -96,7 +96,7 @@ class PeopleStep(Step[Member]):
         self.change.save()
         if self.change.contact:
             # The member's history table leaves the contact person out, so that their details can be erased.
-            self.log_message = gettext_noop("The contact person was changed.")
+            self.log_message = CONTACT_CHANGED
         return gettext("The list of people has been updated.")
 
     def entered_person(self) -> EnteredPerson:

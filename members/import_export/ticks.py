@@ -3,20 +3,44 @@
 With none ticked, an import only adds members, and completes those that have just a name.
 """
 
+from django.contrib.admin.models import LogEntry
 from django.db.models import Q
 
 from cluster_portal.identity.current import identity
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.rows import Line
-from members.models import Member, MemberEvent
+from members.models import Billing, BillingEvent, Member, MemberEvent
+from members.people.changes import CONTACT_CHANGED
 
 ALL_COLUMNS = "all"
 CONTACT = "contact_name"
 
 
-def box_of_column(column: str) -> str:
-    """Return the name of a column's checkbox. The contact person's columns share one, so no two people are mixed."""
-    return CONTACT if column in PRIVATE_COLUMNS else column
+def box_of_column(column: str, member_pk: int) -> str:
+    """Return the name of the checkbox for a member's column. Most are shared by all members.
+
+    Each member has its own for the billing email, and one for all of its contact person's columns, so that no two
+    people are mixed.
+    """
+    if column in PRIVATE_COLUMNS:
+        return f"{CONTACT}-{member_pk}"
+    if column == BILLING_EMAIL:
+        return f"{BILLING_EMAIL}-{member_pk}"
+    return column
+
+
+def find_emptied_contacts() -> set[int]:
+    return set(Member.objects.filter(had_contact=True, contact_name="", contact_email="").values_list("pk", flat=True))
+
+
+def find_doubtful_boxes() -> set[str]:
+    """Return the boxes that "Take all" leaves out, because the file may still name somebody who has left."""
+    replaced = LogEntry.objects.filter(change_message=CONTACT_CHANGED).values_list("object_id", flat=True)
+    contacts = {*find_emptied_contacts(), *map(int, filter(None, replaced))}
+    once_billed = BillingEvent._default_manager.filter(pgh_label="email").values("member")
+    billed = Billing.objects.filter(email="", member__in=once_billed).values_list("pk", flat=True)
+    return {box_of_column(CONTACT, pk) for pk in contacts} | {box_of_column(BILLING_EMAIL, pk) for pk in billed}
 
 
 def box_of_row(line: Line) -> str:

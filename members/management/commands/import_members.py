@@ -14,10 +14,10 @@ from django.utils import translation
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.shortening import shorten
 from members.directory.export import PRIVATE_COLUMNS
-from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.column_titles import COLUMNS, match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import MemberTable, read_table
+from members.import_export.ticks import ALL_COLUMNS
 from members.import_export.two_people import is_unclear_who_is_who, match_titles_and_people, topic_of
 from members.models import Member
 from members.people.access import revoke_unanswered_invitations
@@ -59,9 +59,12 @@ class Command(BaseCommand):
             self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
-            importer = Importer(table.titles, columns, table.rows, table.failed_cells, add_removed=replace)
-            if keep:
-                importer.drop_unticked_changes(ticks=())
+            ticks = [ALL_COLUMNS] if replace else []
+            importer = Importer(table.titles, columns, table.rows, table.failed_cells, ticks=ticks, add_removed=replace)
+            if replace:
+                self.report_doubtful_changes(importer)
+            if keep or replace:
+                importer.drop_unticked_changes()
             self.report_problems(importer)
             if importer.errors:
                 raise CommandError(f"Nothing was imported: {len(importer.errors)} error(s) in {file}.")
@@ -110,8 +113,14 @@ class Command(BaseCommand):
         if table.encoding:
             self.stderr.write(f"The file is not in UTF-8; it was read as {table.encoding}.")
 
+    def report_doubtful_changes(self, importer: Importer) -> None:
+        for effect in importer.effects:
+            if columns := ", ".join(importer.unticked_columns(effect)):
+                reason = "left out, as it was emptied or replaced in the portal"
+                self.stderr.write(f"{effect.member}: {reason}: {columns}. To change it, use the desk.")
+
     def report_problems(self, importer: Importer) -> None:
-        """Print the ignored rows and suspensions, the replaced contacts, the skipped cells and the errors to stderr."""
+        """Print the ignored rows and suspensions, the leavers, the skipped cells and the errors to stderr."""
         for line, text in importer.left_out:
             self.stderr.write(f"line {line}: left out, as it does not look like a member: {_quote_and_truncate(text)}")
         for line, name, reason in importer.gone:
@@ -121,12 +130,8 @@ class Command(BaseCommand):
             self.stderr.write(f"{listed_name}: known by a former name or code, and now called {name}.")
         for member in importer.members_to_suspend:
             self.stderr.write(f"{member}: suspended in the file, but active in the portal. Suspend it at the desk.")
-        for effect in importer.effects:
-            if effect.needs_tick and effect.changes.keys() & {"contact_name", "contact_email", BILLING_EMAIL}:
-                self.stderr.write(
-                    f"{effect.member}: the file changes the contact person or the billing email."
-                    " Check that it does not bring back somebody who has left."
-                )
+        for name in sorted(set(importer.leavers.values())):
+            self.stderr.write(f"{name}: a former representative’s details are left out.")
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
         refused_lines = {line for line, _column, _reason, _name in importer.errors}

@@ -14,7 +14,7 @@ from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.markup import visible_words
-from tests.support.members.import_export import choose, differences, download, load, press, preview
+from tests.support.members.import_export import cells_to_check, choose, differences, download, load, press, preview
 from tests.support.members.register import merged, page, remove
 
 pytestmark = pytest.mark.django_db
@@ -32,12 +32,12 @@ def rename(desk, member: Member, name: str, **more: str) -> None:
     assert desk.post(address, filled_in(desk.get(address), "legal_name") | {"name": name, **more}).status_code == 302
 
 
-def let_contact_leave(desk, member: Member) -> None:
+def let_contact_leave(desk, member: Member, **successor: str) -> None:
     address = reverse(
         "admin:members_member_person_left", args=[member.pk], query={"person": contacts_of(member)[0].key}
     )
-    previewed = filled_in(desk.post(address, {"_preview": ""}))["previewed"]
-    assert desk.post(address, {"previewed": previewed}).status_code == 302
+    previewed = filled_in(desk.post(address, {"_preview": "", **successor}))["previewed"]
+    assert desk.post(address, {"previewed": previewed, **successor}).status_code == 302
 
 
 def edit_as_member(member: Member, **typed: str) -> None:
@@ -76,13 +76,13 @@ def test_only_the_ticked_column_arrives_and_the_members_own_words_stay(desk):
 
 
 def test_a_contact_person_is_one_box_and_so_are_the_notes(desk):
-    factories.member("Alfa", contact_name="Ona", contact_phone="+37060000001", founded=1990)
+    alfa = factories.member("Alfa", contact_name="Ona", contact_phone="+37060000001", founded=1990)
     content = (
         "name;contact_name;contact_email;contact_phone;founded;Pastabos;Komentarai\nAlfa;Jonas;j@a.lt;;seniai;a;b\n"
     )
     checked = preview(desk, content)
-    assert list(differences(checked)) == ["contact_name", "private_note"]
-    press(desk, checked, tick="contact_name")
+    assert list(differences(checked)) == ["private_note", f"contact_name-{alfa.pk}"]
+    press(desk, checked, tick=f"contact_name-{alfa.pk}")
     assert Member.objects.values_list("contact_name", "contact_email", "contact_phone").get() == ("Jonas", "j@a.lt", "")
     assert not Note.objects.exists()
 
@@ -90,8 +90,64 @@ def test_a_contact_person_is_one_box_and_so_are_the_notes(desk):
 @pytest.mark.parametrize(("name", "email"), [("Ona Šukė", ""), ("Rasa Ūsė", "rasa@a.lt")])
 def test_another_person_does_not_get_the_address_of_the_previous_one(desk, name, email):
     factories.member("Alfa", contact_name="Rasa", contact_email="rasa@a.lt")
-    press(desk, preview(desk, f"name;contact_name\nAlfa;{name}\n"), tick="contact_name")
+    press(desk, preview(desk, f"name;contact_name\nAlfa;{name}\n"))
     assert Member.objects.values_list("contact_name", "contact_email").get() == (name, email)
+
+
+PEOPLE = "name;contact_name;contact_email;billing_email\nAlfa;Ona;ona@a.lt;ona@a.lt\nBeta;{0};{0}@b.lt;{0}@b.lt\n"
+
+
+def addresses() -> list[tuple[str, str]]:
+    return list(Member.objects.order_by("name").values_list("contact_email", "billing__email"))
+
+
+def test_each_members_contact_and_billing_email_has_its_own_tick(desk):
+    add(desk, PEOPLE.format("jonas"))
+    alfa, beta = Member.objects.order_by("name")
+    let_contact_leave(desk, alfa)
+    checked = preview(desk, PEOPLE.format("rasa"))
+    assert checked.text.count('name="take-contact_name') == checked.text.count('name="take-billing_email') == 2
+    press(desk, checked, tick=f"contact_name-{beta.pk}")
+    assert addresses() == [("", ""), ("rasa@b.lt", "jonas@b.lt")]
+    press(desk, preview(desk, PEOPLE.format("rasa")), tick=f"contact_name-{alfa.pk} billing_email-{beta.pk}")
+    assert addresses() == [("ona@a.lt", ""), ("rasa@b.lt", "rasa@b.lt")]
+
+
+@pytest.mark.parametrize("successor", [{}, {"email": "nauja@a.lt", "roles": "contact"}])
+def test_taking_all_leaves_out_what_was_emptied_or_replaced_and_says_so(desk, tmp_path, successor):
+    add(desk, PEOPLE.format("jonas"))
+    let_contact_leave(desk, Member.objects.get(name="Alfa"), **successor)
+    checked = preview(desk, PEOPLE.format("rasa"))
+    assert checked.text.count("Portale tai buvo ištrinta arba pakeista") == 2
+    press(desk, checked, tick="all")
+    assert addresses() == [(successor.get("email", ""), ""), ("rasa@b.lt", "rasa@b.lt")]
+    _out, err = load(tmp_path, PEOPLE.format("tomas"), replace=True)
+    assert addresses() == [(successor.get("email", ""), ""), ("tomas@b.lt", "tomas@b.lt")]
+    assert "Alfa: left out, as it was emptied or replaced in the portal: contact_name, contact_email" in err
+
+
+def test_a_public_email_that_would_take_an_emptied_contacts_access_needs_that_tick(desk):
+    factories.member("Alfa", had_contact=True)
+    factories.member("Beta", founded=1990)
+    press(desk, preview(desk, "name;Viešas el. paštas\nAlfa;ona@a.lt\nBeta;info@b.lt\n"), tick="all email")
+    assert dict(Member.objects.values_list("name", "email")) == {"Alfa": "", "Beta": "info@b.lt"}
+
+
+def test_a_former_representative_is_never_proposed(desk, tmp_path):
+    alfa = factories.member("Alfa", founded=1990)
+    alfa.representatives.create(user=factories.person(email="ona@a.lt"), role="editor").delete()
+    content = "name;contact_name;contact_email;billing_email;email;founded\nAlfa;Ona;Ona@a.lt;ona@a.lt;ona@a.lt;1999\n"
+    checked = preview(desk, content)
+    assert list(differences(checked)) == ["founded"]
+    assert "buvusių atstovų duomenys praleidžiami: Alfa" in " ".join(visible_words(checked))
+    _out, err = load(tmp_path, content, replace=True)
+    assert "Alfa: a former representative’s details are left out." in err
+    assert Member.objects.values_list("contact_name", "email", "billing", "founded").get() == ("", "", None, 1999)
+
+    checked = preview(desk, "name;contact_email;employees\nAlfa;ona@a.lt, info@a.lt;5\n")
+    assert cells_to_check(checked, "value") == [("",)]
+    checked = press(desk, checked, typed={"2-contact_email": "ona@a.lt"})
+    assert "buvusio atstovo" in cells_to_check(checked, "error")[0][0]
 
 
 def test_an_edited_download_needs_one_tick_which_a_new_preview_keeps(desk):
