@@ -159,10 +159,31 @@ def test_an_edited_download_needs_one_tick_which_a_new_preview_keeps(desk):
     assert Member.objects.values_list("founded", "address", "email").get() == (1999, "Nauja g. 1", "info@a.lt")
 
 
-def test_a_typed_value_for_an_existing_member_brings_up_its_box(desk):
+@pytest.mark.parametrize(("tick", "founded"), [("", 1990), ("founded", 1999)])
+def test_a_typed_value_is_saved_for_its_member_alone(desk, tick, founded):
+    factories.member("Alfa", founded=1990, employees=8)
+    factories.member("Beta", founded=1990, employees=8)
+    checked = choose(desk, "name;founded;employees\nAlfa;1999;daug\nBeta;1990;3\n")
+    press(desk, checked, typed={"2-employees": "15"}, tick=tick)
+    assert list(Member.objects.order_by("name").values_list("employees", "founded")) == [(15, founded), (8, 1990)]
+
+
+def test_an_untouched_proposal_says_that_it_needs_its_tick(desk):
     factories.member("Alfa", founded=1990)
-    checked = press(desk, choose(desk, "name;founded\nAlfa;x\nUAB Beta;\n"), typed={"2-founded": "1999"}, tick="")
-    assert (list(differences(checked)), Member.objects.count()) == (["founded"], 1)
+    checked = choose(desk, "name;joined_on;founded\nAlfa;2019;1999\n")
+    assert "tik tada, jei pažymėsite" in cells_to_check(checked, "hint")[0][0]
+    press(desk, checked, tick="founded")
+    assert Member.objects.values_list("joined_on", "founded").get() == (None, 1999)
+
+
+def test_a_typed_detail_of_another_contact_person_asks_for_the_tick(desk):
+    alfa = factories.member("Alfa", contact_name="Ona", contact_email="ona@a.lt")
+    checked = choose(desk, "name;contact_name;contact_email\nAlfa;Jonas;jonas\n")
+    checked = press(desk, checked, typed={"2-contact_email": "jonas@a.lt"}, tick="")
+    assert "pažymėkite" in cells_to_check(checked, "error")[0][0]
+    assert Member.objects.get().contact_email == "ona@a.lt"
+    press(desk, checked, tick=f"contact_name-{alfa.pk}")
+    assert Member.objects.values_list("contact_name", "contact_email").get() == ("Jonas", "jonas@a.lt")
 
 
 def test_a_founder_with_only_a_name_takes_its_whole_row_even_after_a_typo(desk):
