@@ -46,11 +46,15 @@ def read_note_lines(upload: Upload) -> dict[Line, list[str]]:
     for line, cells in upload.rows:
         for title, column, cell in zip(upload.titles, upload.columns, cells, strict=True):
             if column == PRIVATE_NOTE and cell:
-                value = clean_line("; ".join(lines(cell)))
-                text = f"{title.rstrip(': ')}: {value}" if title else value
-                # A note would show "[words](URL)" as a link.
-                note_lines[line] += split_to_fit_notes(text.replace("](", "] ("))
+                note_lines[line] += format_note_lines(title, cell)
     return note_lines
+
+
+def format_note_lines(title: str, cell: str) -> list[str]:
+    value = clean_line("; ".join(lines(cell)))
+    text = f"{title.rstrip(': ')}: {value}" if title else value
+    # A note would show "[words](URL)" as a link.
+    return split_to_fit_notes(text.replace("](", "] ("))
 
 
 def load_noted_lines() -> set[tuple[int, str]]:

@@ -85,6 +85,24 @@ def test_money_is_named_at_the_tick_and_can_be_chosen_singly(desk):
     assert notes() == [("Alfa", "Sumokėta?: taip")]
 
 
+SEVERAL = (
+    "Pavadinimas;El. paštas;Tel.;El. paštas sąskaitoms;Pastabos\n"
+    "UAB Alfa;ona@a.lt, info@a.lt;faks. 8 37 300001, 8 600 00001;s1@a.lt, s2@a.lt;\n"
+)
+
+
+def test_the_tick_keeps_the_other_phones_and_addresses_of_a_cell_once_but_no_billing_email(desk):
+    press(desk, match(desk, SEVERAL, keeps_rest="on"), typed={"2-contact_email": "info@a.lt"})
+    assert notes() == [("Alfa", "El. paštas: ona@a.lt\nTel.: faks. 8 37 300001")]
+    press(desk, choose(desk, SEVERAL + "UAB Beta;b1@b.lt / b2@b.lt;;;\n"))
+    assert notes()[1:] == [("Beta", "El. paštas: b2@b.lt")]
+
+
+def test_without_the_tick_no_second_phone_or_address_is_noted(desk):
+    press(desk, match(desk, SEVERAL))
+    assert (Member.objects.count(), notes()) == (1, [])
+
+
 def test_a_later_import_adds_only_new_lines_and_edits_no_note(desk):
     factories.member("Alfa")
     factories.member("Beta")
