@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
-from members.directory.export import PRIVATE_COLUMNS
+from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.column_titles import (
     OFFICER,
@@ -31,6 +31,7 @@ TOPICS = {
         r"|\b(person|representative|contacts?)( name)?$"
     ),
 }
+PLAIN_TITLE = re.compile(rf"(^|(?<={UPPER_TITLE_MARK}))(email|phone)$")
 SAYS_CONTACT = re.compile(r"\b(kontaktini|atstov|contact\b(?! (details|info)))")
 SAYS_FIRM = re.compile(r"\b(imon|organizacij|bendrov|company|organisation|office)")
 
@@ -69,9 +70,16 @@ def is_unclear_who_is_who(titles: list[str], rows: Rows = ()) -> bool:
     return has_officers_detail or any(topics.count(topic) > 1 for topic in PRIVATE_COLUMNS)
 
 
-def match_titles_and_people(titles: list[str], rows: Rows = ()) -> list[str | None]:
+def has_plain_email_or_phone(titles: list[str]) -> bool:
+    """Return whether a list other than the export has the titles "email" or "phone", which may mean a person's."""
+    # The first releases exported no certificates.
+    is_export = set(CSV_COLUMNS[: CSV_COLUMNS.index("certifications")]).issubset(titles)
+    return not is_export and any(map(PLAIN_TITLE.search, titles))
+
+
+def match_titles_and_people(titles: list[str], rows: Rows = (), *, prefers_private: bool = False) -> list[str | None]:
     """Return what `match_titles_to_fields` does, but None for each detail that may be another person's."""
-    titles = _respell_as_private(titles, rows)
+    titles = _respell_as_private(titles, rows, always=prefers_private)
     columns = match_titles_to_fields(titles)
     if not is_unclear_who_is_who(titles, rows):
         return columns
@@ -124,11 +132,11 @@ def _find_details_after(name_index: int, topics: list[str]) -> range:
     return range(name_index + 1, end)
 
 
-def _respell_as_private(titles: list[str], rows: Rows) -> list[str]:
-    """Capitalise the titles "email" and "phone" if the list has a person's column but no `contact_email`.
+def _respell_as_private(titles: list[str], rows: Rows, *, always: bool = False) -> list[str]:
+    """Capitalise "email" and "phone" in a list without `contact_email`, `always` or if it has a person's column.
 
     In lower case they are the names of the public fields. "Email" and "Phone" are read as the contact person's.
     """
-    if EMAIL not in titles and NAME in find_topics(titles, rows):
-        return [title.capitalize() if title in ("email", "phone") else title for title in titles]
+    if EMAIL not in titles and (always or NAME in find_topics(titles, rows)):
+        return [PLAIN_TITLE.sub(lambda match: match[0].capitalize(), title) for title in titles]
     return titles

@@ -166,7 +166,7 @@ def test_a_language_is_read_in_words_and_an_empty_cell_keeps_it(tmp_path):
 
 @pytest.mark.parametrize("cell", ["faks. 8 37 000001, mob. 8 600 00001", "8 37 300001 (Fax) / 8 600 00001"])
 def test_a_phone_is_proposed_rather_than_a_fax(desk, cell):
-    assert cells_to_check(choose(desk, f"name;phone\nUAB Alfa;{cell}\n"), "value") == [("8 600 00001",)]
+    assert cells_to_check(choose(desk, f"name;Phone\nUAB Alfa;{cell}\n"), "value") == [("8 600 00001",)]
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ import random
 import pytest
 
 from cluster_portal.desk.models import Note
+from members.directory.export import CSV_COLUMNS
 from members.import_export.reading import read_table
 from members.import_export.two_people import match_titles_and_people
 from members.models import Member
@@ -88,7 +89,7 @@ def test_the_desk_always_stops_at_the_columns_and_the_command_names_the_doubtful
 )
 def test_an_email_and_a_phone_beside_a_person_are_private(desk, tmp_path, titles, is_private_in_command):
     content = f"{titles}\nUAB Alfa;Ona;ona@a.lt;+37060000001\n"
-    page = choose(desk, content)
+    page = preview(desk, content)
     assert "(viešai nerodoma): Ona, ona@a.lt, +37060000001" in " ".join(visible_words(page))
     press(desk, page)
     assert Member.objects.values_list("email", "phone", *CONTACT[1:]).get() == ("", "", "ona@a.lt", "+37060000001")
@@ -96,8 +97,31 @@ def test_an_email_and_a_phone_beside_a_person_are_private(desk, tmp_path, titles
     assert (Member.objects.get().email == "") == is_private_in_command
 
 
+@pytest.mark.parametrize(
+    ("titles", "proposed"),
+    [
+        ("name;email;phone", ["contact_email", "contact_phone"]),
+        ("Pavadinimas;Email;phone", ["contact_email", "contact_phone"]),
+        (";Kontaktai;\nname;email;phone", ["contact_email", "contact_phone"]),
+        ("name;email;contact_email", ["email", "contact_email"]),
+    ],
+)
+def test_the_desk_asks_whose_a_plain_email_and_phone_are(desk, titles, proposed):
+    page = choose(desk, f"{titles}\nUAB Alfa;ona@a.lt;\n")
+    assert "kontaktinio asmens" in " ".join(visible_words(page))
+    assert page.context["is_matching"]
+    assert [filled_in(page)[index] for index in "12"] == proposed
+
+
+@pytest.mark.parametrize("columns", [CSV_COLUMNS, CSV_COLUMNS[: CSV_COLUMNS.index("certifications")]])
+def test_the_exports_whole_header_is_public_without_a_question(desk, columns):
+    cells = [{"name": "UAB Alfa", "email": "info@a.lt"}.get(column, "") for column in columns]
+    press(desk, choose(desk, ";".join(columns) + "\n" + ";".join(cells)))
+    assert Member.objects.get().email == "info@a.lt"
+
+
 def test_the_example_says_what_becomes_public(desk):
-    page = choose(desk, "name;email;phone\nUAB Alfa;;\nUAB Beta;info@b.lt;+37060000001\n")
+    page = choose(desk, "name;Public email;Public phone\nUAB Alfa;;\nUAB Beta;info@b.lt;+37060000001\n")
     assert "Viešas el. paštas ir telefonas: info@b.lt, +37060000001" in " ".join(visible_words(page))
 
 
