@@ -55,6 +55,7 @@ TRADES = {
     "mediena-ir-baldai": "mediena",
     "elektronika-ir-optika": "elektronika",
     "masinos-ir-irankiai": "mechanika",
+    "transporto-priemones": "technika",
     "automatika-ir-it": "sistemos",
     "inzinerija-ir-bandymai": "inžinerija",
     "pakuotes-ir-spauda": "pakuotė",

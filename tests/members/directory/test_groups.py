@@ -55,6 +55,12 @@ def test_a_maker_of_things_for_building_is_listed_only_by_what_it_makes(client, 
     assert listed == [group]
 
 
+@pytest.mark.parametrize("offer", ["laivų statyba", "valčių priekabos", "automobilių dalys"])
+def test_vehicles_are_a_group_of_their_own(client, db, offer):
+    factories.member("Alfa", offers=[offer])
+    assert (in_group(client, "transporto-priemones"), in_group(client, "masinos-ir-irankiai")) == (1, 0)
+
+
 def in_group(client, slug) -> int:
     return client.get(f"/api/v1/members?group={slug}").json()["count"]
 

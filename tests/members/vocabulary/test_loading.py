@@ -167,6 +167,15 @@ def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
     assert list(tag_named("kalimas").covered_terms()) == [tag_named("apdirbimas")]
 
 
+def test_an_upgrade_moves_a_term_and_the_offers_that_name_it_to_a_new_group(default_file):
+    upgrade()
+    factories.member("Alfa", offers=["plieno pjaustymas lazeriu"])
+    moved = METAL.replace('[terms.lazeris]\ngroup = "metalas"', '[terms.lazeris]\ngroup = "lazeriai"')
+    default_file.write_text(moved + '[groups.lazeriai]\nname_lt = "Lazeriai"\nname_en = "Lasers"\nicon = "zap"')
+    upgrade()
+    assert [group.slug for group in TagGroup.objects.with_members()] == ["lazeriai"]
+
+
 def test_replacing_removes_idle_terms_and_no_upgrade_brings_them_back(food):
     upgrade()
     factories.member("A", seeks=["frezavimas"])
