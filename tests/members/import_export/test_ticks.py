@@ -126,6 +126,12 @@ def test_taking_all_leaves_out_what_was_emptied_or_replaced_and_says_so(desk, tm
     assert "Alfa: left out, as it was emptied or replaced in the portal: contact_name, contact_email" in err
 
 
+def test_taking_all_does_not_make_an_emptied_contact_the_billing_email(desk):
+    factories.member("Alfa", had_contact=True)
+    press(desk, preview(desk, PEOPLE.format("rasa")), tick="all")
+    assert addresses() == [("", None), ("rasa@b.lt", "rasa@b.lt")]
+
+
 def test_a_public_email_that_would_take_an_emptied_contacts_access_needs_that_tick(desk):
     factories.member("Alfa", had_contact=True)
     factories.member("Beta", founded=1990)
