@@ -240,7 +240,7 @@ def test_a_new_member_that_may_be_there_already_is_shown_first(desk):
 def test_unknown_columns_are_matched_by_hand_or_left_out(desk):
     page = choose(desk, "Klientas;Pastabos;Kodas\nAlfa;skambinti;301844044\n")
     assert [(field.label, field.value(), field.help_text) for field in page.context["form"]] == [
-        ("Praleidžiamus stulpelius išsaugoti kaip vidines pastabas", None, ""),
+        ("Praleidžiamus stulpelius išsaugoti kaip vidines pastabas", False, ""),
         ("Klientas", "", "Alfa"),
         ("Pastabos", "private_note", "skambinti"),
         ("Kodas", "company_code", "301844044"),

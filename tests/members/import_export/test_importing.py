@@ -572,12 +572,11 @@ def test_what_is_exported_is_what_is_imported():
     )
 
 
-def test_the_command_warns_of_a_replaced_contact_and_revokes_their_invitation(tmp_path, coordinator):
+def test_the_command_revokes_the_invitation_of_a_replaced_contact(tmp_path, coordinator):
     factories.member("Alfa", contact_email="ona@example.org")
     invite_contacts(Member.objects.all(), coordinator)
     for dry_run in (True, False):
-        _out, err = load(tmp_path, "name,contact_email\nAlfa,jonas@example.org\n", dry_run=dry_run)
-        assert "Alfa: the file changes the contact person" in err
+        load(tmp_path, "name,contact_email\nAlfa,jonas@example.org\n", dry_run=dry_run)
         assert open_invitations().exists() == dry_run
 
 

@@ -9,7 +9,7 @@ import pytest
 from members.models import Billing, Member
 from tests.support import factories
 from tests.support import longest_values as longest
-from tests.support.members.import_export import choose, load, press
+from tests.support.members.import_export import load, press, preview
 
 pytestmark = pytest.mark.django_db
 TEXTS = ("name", "legal_name", "address", "summary_lt", "summary_en", "description_lt", "description_en")
@@ -32,7 +32,7 @@ def test_namesakes_with_every_cell_at_its_limit_are_imported(client, coordinator
 
     if is_at_desk:
         client.force_login(coordinator)
-        press(client, choose(client, file.getvalue()))
+        press(client, preview(client, file.getvalue()))
     else:
         load(tmp_path, file.getvalue())
 

@@ -185,7 +185,8 @@ def test_an_untouched_proposal_says_that_it_needs_its_tick(desk):
 def test_a_typed_detail_of_another_contact_person_asks_for_the_tick(desk):
     alfa = factories.member("Alfa", contact_name="Ona", contact_email="ona@a.lt")
     checked = choose(desk, "name;contact_name;contact_email\nAlfa;Jonas;jonas\n")
-    checked = press(desk, checked, typed={"2-contact_email": "jonas@a.lt"}, tick="")
+    checked = press(desk, checked, "recheck", typed={"2-contact_email": "jonas@a.lt"}, tick="")
+    checked = press(desk, checked, tick="")
     assert "pažymėkite" in cells_to_check(checked, "error")[0][0]
     assert Member.objects.get().contact_email == "ona@a.lt"
     press(desk, checked, tick=f"contact_name-{alfa.pk}")

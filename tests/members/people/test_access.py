@@ -30,7 +30,7 @@ from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.mail.waiting import waiting
 from tests.support.members.access import account, edit_member, edit_person, represent, save, say_has_left, take_step
-from tests.support.members.import_export import choose, press
+from tests.support.members.import_export import press, preview
 from tests.support.news.posts import make_post
 
 pytestmark = pytest.mark.django_db
@@ -150,7 +150,7 @@ def test_a_notice_does_not_go_to_a_replaced_address(alfa, coordinator, field, is
     beta = factories.member("Beta", **{field: "old@example.org"})
     send_notice(beta)
     if is_imported:
-        press(desk, choose(desk, f"name,{field}\nBeta,new@example.org\n"))
+        press(desk, preview(desk, f"name,{field}\nBeta,new@example.org\n"))
     else:
         edit_member(beta, {field: "new@example.org"})
     assert (waiting(kind="notice"), is_notice_to_do()) == ([], True)
