@@ -14,10 +14,77 @@ from members.models import Member, User
 
 # A password that contains words from `_words_in_cluster_names` needs at least this many other letters.
 OTHER_LETTERS_MIN = 4
+# Django's list has hardly any Lithuanian. A password of up to three of these words is common too.
+LITHUANIAN_WORDS = [
+    "slaptazodis",
+    "slaptazodi",
+    "slaptas",
+    "paslaptis",
+    "kodas",
+    "raktas",
+    "prisijungimas",
+    "prisijungti",
+    "vartotojas",
+    "administratorius",
+    "admin",
+    "testas",
+    "naujas",
+    "mano",
+    "as",
+    "tu",
+    "tave",
+    "myliu",
+    "meile",
+    "labas",
+    "rytas",
+    "diena",
+    "vakaras",
+    "sveiki",
+    "aciu",
+    "nezinau",
+    "nesakysiu",
+    "niekas",
+    "nieko",
+    "lietuva",
+    "lietuvis",
+    "lietuvaite",
+    "vilnius",
+    "kaunas",
+    "klaipeda",
+    "siauliai",
+    "panevezys",
+    "zalgiris",
+    "krepsinis",
+    "futbolas",
+    "kompiuteris",
+    "internetas",
+    "darbas",
+    "imone",
+    "namai",
+    "seima",
+    "mama",
+    "mamyte",
+    "tetis",
+    "saule",
+    "saulyte",
+    "katinas",
+    "kaciukas",
+    "katyte",
+    "suniukas",
+    "zuikis",
+    "pavasaris",
+    "vasara",
+    "ruduo",
+    "ziema",
+    "vienas",
+    "du",
+    "trys",
+]
+LITHUANIAN_PASSWORD = re.compile(f"({'|'.join(LITHUANIAN_WORDS)}){{1,3}}")
 
 
 class GuessableValidator(CommonPasswordValidator):
-    """Rejects Django's common passwords, and passwords made of the names of the cluster, its founders or the site.
+    """Rejects common passwords, and passwords made of the names of the cluster, its founders or the site.
 
     Case, diacritics and surrounding digits or punctuation make no difference.
     """
@@ -30,7 +97,8 @@ class GuessableValidator(CommonPasswordValidator):
         """
         normalised = fold_case_and_accents(password)
         trimmed = re.sub(r"^[\W\d_]+|[\W\d_]+$", "", normalised)
-        if normalised in self.passwords or trimmed in self.passwords:
+        letters = re.sub(r"[\W\d_]", "", normalised)
+        if normalised in self.passwords or trimmed in self.passwords or LITHUANIAN_PASSWORD.fullmatch(letters):
             raise ValidationError(
                 _(
                     "This is one of the most common passwords, or one with digits or signs added. Choose several words"
@@ -38,7 +106,6 @@ class GuessableValidator(CommonPasswordValidator):
                 ),
                 code="password_too_common",
             )
-        letters = re.sub(r"[\W\d_]", "", normalised)
         longest_first = sorted(_words_in_cluster_names(), key=len, reverse=True)
         other_letters = re.sub("|".join(longest_first), "", letters)
         if other_letters != letters and len(other_letters) < OTHER_LETTERS_MIN:
