@@ -5,16 +5,18 @@ which addresses have one. A new account is created only after the correct code i
 """
 
 import time
+from contextlib import ExitStack
 from typing import Any, Self
 
 from allauth.account.adapter import get_adapter
 from allauth.account.forms import ConfirmLoginCodeForm, RequestLoginCodeForm
 from allauth.account.internal.flows.login_by_code import LoginCodeVerificationProcess
-from allauth.account.internal.stagekit import stash_login
+from allauth.account.internal.stagekit import clear_login, stash_login
 from allauth.account.models import EmailAddress, Login
 from allauth.account.stages import LoginByCodeStage, LoginStage, LoginStageController
 from allauth.account.utils import get_login_redirect_url
 from allauth.account.views import ConfirmLoginCodeView, LoginView, RequestLoginCodeView, login
+from allauth.core.exceptions import ImmediateHttpResponse
 from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
@@ -170,7 +172,13 @@ class CodeView(ConfirmLoginCodeView):
         if request.user.is_authenticated:
             return redirect(get_login_redirect_url(request))
         self.stage = LoginStageController.enter(request, LoginByCodeStage.key)
-        with CodeProcess.resume(self.stage) as self._process:
+        with ExitStack() as stack:
+            try:
+                self._process = stack.enter_context(CodeProcess.resume(self.stage))
+            except ImmediateHttpResponse:
+                # A killed web process has left this code locked, and the lock outlasts the log-in.
+                clear_login(request)
+                self._process = None
             if self._process:
                 return FormView.dispatch(self, request, *args, **kwargs)
         messages.warning(request, _("The code is no longer valid. Ask for a new one."))

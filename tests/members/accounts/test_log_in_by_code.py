@@ -5,6 +5,7 @@ An unknown email address gets a new account. Nobody else can tell whether the ac
 
 import re
 import threading
+from unittest.mock import patch
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -230,3 +231,15 @@ def test_an_address_that_is_too_long_for_an_account_is_refused(client, url_name)
         by_code("ona@example.org", client)
     response = client.post(reverse(url_name), {"email": longest_values.email("ona", 255), "action_add": ""})
     assert list(response.context["form"].errors) == ["email"]
+
+
+def test_a_browser_is_offered_a_new_code_after_the_process_that_checked_its_code_was_killed(client):
+    client.post(ASK, {"email": NEW})
+    # A killed process does not release its lock.
+    with patch("allauth.core.internal.atomickit.cache.delete"):
+        client.post(ENTER, {"code": "wrong"})
+    page = client.post(ENTER, {"code": code_for(NEW), "next": "/nariams/"}, follow=True)
+    assert page.redirect_chain == [(f"{ASK}?next=%2Fnariams%2F", 302)]
+    assert "Paprašykite naujo" in page.text
+    assert client.get(reverse("account_login")).status_code == 200
+    assert is_logged_in(by_code(NEW, client))
