@@ -99,9 +99,8 @@ class AccountAdapter(DefaultAccountAdapter):
                 is_shared = {"yes": True, "no": False}.get(self.request.POST.get("is_shared", ""))
                 # The data moves here, and not on allauth's signal, so that it never moves without its record.
                 move_record = move_data_to_new_address(user, old_address, new_address, is_shared=is_shared)
-                if move_record["is_shared"]:
-                    # Its readers could otherwise log in to this account with an emailed code.
-                    EmailAddress.objects.filter(user=user, email=old_address).delete()
+                # Whoever reads the old mailbox could otherwise log in to this account with an emailed code.
+                EmailAddress.objects.filter(user=user, email=old_address).delete()
                 _warn_of_access_left_behind(self.request, old_address, new_address)
             change = AccountChange.objects.create(
                 user=user, what=template_prefix.rpartition("/")[2], old_address=old_address, move_record=move_record

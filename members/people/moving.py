@@ -5,7 +5,7 @@ A registration or an answer that a person made while logged in has their `accoun
 A contact or billing address belongs to its member or application. Names do not tell two colleagues apart, so whoever
 leaves such an address is asked whether colleagues still read it:
 
-- "Yes" removes it from their account. That gives no access: after the person's removal, its reader needs a role.
+- "Yes" leaves it to the organisation. That gives no access: after the person's removal, its reader needs a role.
 - "No" moves it, but only in their own applications and in the members in which they have a role.
 - Without an answer or a role, or while an earlier change can be undone, it stays and the coordinators get a task.
 

@@ -270,6 +270,7 @@ def test_a_visit_to_an_organisations_address_takes_nothing_from_its_readers(clie
     client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
     assert "gali skaityti ir kiti" in client.post(reverse("account_email"), MAKE_PRIMARY, follow=True).text
 
+    EmailAddress.objects.create(user=person, email=OLD, verified=True)
     client.post(reverse("account_email"), {"action_primary": "", "email": OLD, "is_shared": "no"})
     assert Subscription.objects.filter(address=NEW).values_list("announcement", "wanted").get() == ("news", True)
     assert dict(event.registrations.values_list("name", "email")) == {"Jonas Bitė": OLD, "Ona Tomaitė": NEW}
@@ -380,6 +381,15 @@ def test_the_timeline_says_that_the_contact_address_followed(member, client, coo
     assert "pakeitė savo el." in client.get(url).text
     undo_move(User.objects.get(email=NEW))
     assert "atšaukė savo el." in client.get(url).text
+
+
+def test_the_old_address_no_longer_logs_in(client):
+    person = factories.person(OLD)
+    EmailAddress.objects.create(user=person, email=NEW, verified=True)
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    client.post(reverse("account_email"), MAKE_PRIMARY)
+    assert list(EmailAddress.objects.values_list("email", flat=True)) == [NEW]
+    assert not Client().login(email=OLD, password=factories.PASSWORD)
 
 
 def test_making_the_primary_address_primary_again_keeps_its_choices(client):

@@ -45,5 +45,4 @@ def move_account(who: str, to: str, is_shared: str = "") -> None:
     )
     answer = {"is_shared": is_shared} if is_shared else {}
     client.post(reverse("account_email"), {"action_primary": "", "email": f"{to}@example.org", **answer})
-    client.post(reverse("account_email"), {"action_remove": "", "email": f"{who}@example.org"})
     assert not EmailAddress.objects.filter(email=f"{who}@example.org").exists()
