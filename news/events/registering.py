@@ -139,14 +139,15 @@ def _may_take_over_registration(
     Moving it makes the event's emails reach them. `typed` is the registration that they have just entered, and
     `members` are the primary keys of the members that they represent.
 
-    A registration without an email address moves if the organisation matches or is missing. One that has an email
-    address moves only to a member's representative or contact person of the same name.
+    Whoever has a registration can cancel it, and anybody can type a name and a firm, so it never moves to a guest. One
+    without an email address moves to the people of the member that it names. Any other moves only to a member's
+    representative or contact person of the same name.
     """
-    if known.email == person.email:
+    if known.email == person.email or not members:
         return False
-    if known.email:
-        return bool(members) and is_same_name(person.known_name(), known.name)
-    return known.member_id in members or not known.comes_from or is_same_organisation(typed, known)
+    if known.email or not known.comes_from:
+        return is_same_name(person.known_name(), known.name)
+    return known.member_id in members or is_same_organisation(typed, known)
 
 
 @transaction.atomic

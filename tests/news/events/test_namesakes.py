@@ -73,12 +73,16 @@ def test_neither_a_colleague_nor_the_coordinator_adds_her_again(aedilis):
     assert (listed(event), subjects("jonas")) == ([("Rūta Žilė", "ruta@example.org")], [])
 
 
-def test_a_guest_gets_the_emails_of_her_place_only_by_naming_its_organisation(aedilis):
+@pytest.mark.parametrize("added_as", ["member", "Aedilis", "Kita firma", ""])
+@pytest.mark.parametrize("who", ["svetimas", "beta"])
+def test_a_stranger_does_not_take_over_a_registration_without_an_address(aedilis, added_as, who):
+    factories.member("Beta", contact_email="beta@example.org")
     event = factories.event()
-    registering.add_by_hand(event, Registration(name="Eglė Eglaitė", member=aedilis))
-    for who, organisation in (("svetimas", ""), ("egle", "UAB Aedilis"), ("kitas", "Aedilis")):
-        assert registering.register(event, Respondent(f"{who}@example.org"), ["Eglė Eglaitė"], "lt", organisation) == []
-    assert listed(event) == [("Eglė Eglaitė", "egle@example.org")]
+    origin = {"member": aedilis} if added_as == "member" else {"organisation": added_as}
+    hers = registering.add_by_hand(event, Registration(name="Eglė Eglaitė", **origin))
+    registering.register(event, Respondent(f"{who}@example.org"), ["Eglė Eglaitė"], "lt", hers.comes_from)
+    hers.refresh_from_db()
+    assert hers.email == ""
 
 
 def test_a_representative_gets_the_place_that_was_taken_in_her_name_as_a_guest(aedilis):
