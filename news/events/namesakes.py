@@ -5,12 +5,23 @@ initial. A person who is listed for two members counts twice: the list cannot te
 by names would change when the names are erased.
 """
 
+import re
 from collections.abc import Collection, Iterable
+
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.country.lt.names import LEGAL_FORMS
 from members.people.names import may_be_same_person
 from news.models import Post, Registration
+
+
+def validate_name(name: str) -> None:
+    """Refuse a phone number, an email address or the like, which would take a place as if it were a person."""
+    if re.search(r"[\d@]", name) or not unaccented_lower_words(name):
+        message = gettext("“%(text)s” is not a name. Write only a first and last name, without digits or addresses.")
+        raise ValidationError(message % {"text": name})
 
 
 def is_same_name(one: str, other: str) -> bool:

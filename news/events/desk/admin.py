@@ -20,7 +20,7 @@ from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member
 from news.events import registering
-from news.events.namesakes import find_duplicate_registration
+from news.events.namesakes import find_duplicate_registration, validate_name
 from news.models import Registration
 
 
@@ -42,6 +42,7 @@ class CorrectionForm(EditForm):
         # An erased registration is read-only, so its form has no fields.
         if self.fields.keys() >= {"name", "member"}:
             self.fields["name"].required = True
+            self.fields["name"].validators.append(validate_name)
             member_field = cast(forms.ModelChoiceField, self.fields["member"])
             member_field.queryset = Member.with_mistakes.filter(Q(status="active") | Q(pk=self.instance.member_id))
 

@@ -21,7 +21,7 @@ from cluster_portal.mail.outbox import (
 from members.models import Member, User
 from news.events import emails, registering
 from news.events.desk import meeting
-from news.events.namesakes import normalise_organisation_name
+from news.events.namesakes import normalise_organisation_name, validate_name
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
@@ -79,7 +79,7 @@ class AddAttendee(EventStep):
     button = _("Add to the list")
     prompts = {"name": _("Enter the first and last name.")}
 
-    name = forms.CharField(label=_("First and last name"), max_length=NAME_LENGTH)
+    name = forms.CharField(label=_("First and last name"), max_length=NAME_LENGTH, validators=[validate_name])
     member = forms.ModelChoiceField(
         Member.objects.public().only("name"), label=_("Member"), required=False, widget=MemberSelect
     )

@@ -13,6 +13,8 @@ from cluster_portal.base.models import Limit
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from news.events import registration_views
+from news.events.desk.admin import CorrectionForm
+from news.events.desk.steps import AddAttendee
 from news.mail import confirmations
 from news.models import Post
 from news.respondents import Respondent
@@ -223,11 +225,26 @@ def test_a_link_cancels_its_own_registrations_alone(client):
     assert statuses(event) == {"Ona": "cancelled", "Jonas": "coming"}
 
 
+@pytest.mark.parametrize("typed", ["Ona 861234567", "ona@example.org", "–"])
+def test_no_form_takes_a_phone_or_an_address_for_a_name(typed):
+    event = factories.event()
+    [row] = register(event, "ona")
+    data = {"name": typed, "names": typed, "email": "ona@example.org"}
+    for form in (
+        registration_views.AskForLinkForm(data),
+        registration_views.RegistrationForm(data),
+        AddAttendee(data, record=event),
+        CorrectionForm(data, instance=row),
+    ):
+        assert f"„{typed}“ nėra vardas" in form.errors.as_text()
+
+
 @pytest.mark.parametrize(
     ("names", "moment", "why"),
     [
         ("Ona Onaitė, direktorė", at(5, 9), "be kablelių"),
         ("O" * 101, at(5, 9), "be kablelių"),
+        ("Ona Onaitė\n+370 612 34567\nVienvietis\nVegetarė\nMoka Alfa", at(5, 9), "„+370 612 34567“ nėra vardas"),
         ("\n".join("ABCDEFGHIJK"), at(5, 9), "ne daugiau kaip 10"),
         ("Ona Onaitė", at(14, 10), "Registracija baigėsi"),
     ],
