@@ -15,72 +15,13 @@ from members.models import Member, User
 # A password that contains words from `_words_in_cluster_names` needs at least this many other letters.
 OTHER_LETTERS_MIN = 4
 # Django's list has hardly any Lithuanian. A password of up to three of these words is common too.
-LITHUANIAN_WORDS = [
-    "slaptazodis",
-    "slaptazodi",
-    "slaptas",
-    "paslaptis",
-    "kodas",
-    "raktas",
-    "prisijungimas",
-    "prisijungti",
-    "vartotojas",
-    "administratorius",
-    "admin",
-    "testas",
-    "naujas",
-    "mano",
-    "as",
-    "tu",
-    "tave",
-    "myliu",
-    "meile",
-    "labas",
-    "rytas",
-    "diena",
-    "vakaras",
-    "sveiki",
-    "aciu",
-    "nezinau",
-    "nesakysiu",
-    "niekas",
-    "nieko",
-    "lietuva",
-    "lietuvis",
-    "lietuvaite",
-    "vilnius",
-    "kaunas",
-    "klaipeda",
-    "siauliai",
-    "panevezys",
-    "zalgiris",
-    "krepsinis",
-    "futbolas",
-    "kompiuteris",
-    "internetas",
-    "darbas",
-    "imone",
-    "namai",
-    "seima",
-    "mama",
-    "mamyte",
-    "tetis",
-    "saule",
-    "saulyte",
-    "katinas",
-    "kaciukas",
-    "katyte",
-    "suniukas",
-    "zuikis",
-    "pavasaris",
-    "vasara",
-    "ruduo",
-    "ziema",
-    "vienas",
-    "du",
-    "trys",
-]
-LITHUANIAN_PASSWORD = re.compile(f"({'|'.join(LITHUANIAN_WORDS)}){{1,3}}")
+LITHUANIAN_PASSWORD = re.compile(
+    "(slaptazodis?|slaptas|paslaptis|kodas|raktas|prisijungimas|prisijungti|vartotojas|administratorius|admin|testas"
+    "|naujas|mano|as|tu|tave|myliu|meile|labas|rytas|diena|vakaras|sveiki|aciu|nezinau|nesakysiu|niekas|nieko|lietuva"
+    "|lietuvis|lietuvaite|vilnius|kaunas|klaipeda|siauliai|panevezys|zalgiris|krepsinis|futbolas|kompiuteris|internetas"
+    "|darbas|imone|namai|seima|mama|mamyte|tetis|saule|saulyte|katinas|kaciukas|katyte|suniukas|zuikis|pavasaris|vasara"
+    "|ruduo|ziema|vienas|du|trys){1,3}"
+)
 
 
 class GuessableValidator(CommonPasswordValidator):
