@@ -184,7 +184,8 @@ def test_a_changed_address_is_told_at_the_old_one_in_its_owners_language(client)
     mail = notice("sena@example.org")
     assert (mail.language, mail.subject) == ("en", "The email address of your account was changed")
     assert "from sena@example.org to nauja@example.org" in mail.text
-    client.post("/paskyra/email/", {"email": "sena@example.org", "action_remove": ""})
+    EmailAddress.objects.create(user=user, email="kita@example.org", verified=True)
+    client.post("/paskyra/email/", {"email": "kita@example.org", "action_remove": ""})
     assert notice("nauja@example.org").subject == "An email address was removed from your account"
 
 

@@ -114,7 +114,6 @@ def taken_over(person):
     thief.post(reverse("account_email"), {"action_add": "", "email": NEW})
     EmailAddress.objects.filter(email=NEW).update(verified=True)
     thief.post(reverse("account_email"), {"action_primary": "", "email": NEW})
-    thief.post(reverse("account_email"), {"action_remove": "", "email": OLD})
     Authenticator.objects.create(user=person, type="webauthn", data={"name": "Vagies"})
     passwords = {"password1": "kitas-slenis-77"}
     thief.post(reverse("account_change_password"), {"oldpassword": factories.PASSWORD, **passwords})
@@ -139,7 +138,7 @@ def test_the_address_from_before_takes_the_account_back(taken_over, person, clie
     assert Subscription.objects.get().address == OLD
     assert not is_logged_in(taken_over)
     changes = {change.what: change.stopped_at is not None for change in AccountChange.objects.all()}
-    assert changes == {"email_added": False, "email_changed": True, "email_deleted": True, "password_changed": True}
+    assert changes == {"email_added": False, "email_changed": True, "password_changed": True}
 
     mail = OutgoingMail.objects.get(to=OLD, key__contains="change_stopped")
     form = client.get(link(mail), follow=True).redirect_chain[-1][0]
@@ -156,7 +155,7 @@ def test_the_address_from_before_takes_the_account_back(taken_over, person, clie
 def test_the_address_from_before_is_told_of_each_step_and_any_of_the_emails_takes_the_account_back(
     taken_over, person, client
 ):
-    links = {what: stop_link(what) for what in ("email_added", "email_changed", "email_deleted", "password_changed")}
+    links = {what: stop_link(what) for what in ("email_added", "email_changed", "password_changed")}
     until = person.account_changes.get(what="email_changed").stoppable_until
     last = OutgoingMail.objects.get(to=OLD, key__contains="password_changed")
     assert f"iki {localtime(until):%Y-%m-%d %H:%M} atšaukite" in last.text
@@ -191,7 +190,7 @@ def test_an_address_that_is_another_accounts_is_not_taken_from_it(taken_over, pe
     page = client.post(stop_link("email_changed"))
     assert (page.status_code, "priklauso kitai paskyrai" in page.content.decode()) == (409, True)
     person.refresh_from_db()
-    assert (person.email, AccountChange.objects.filter(stopped_at=None).count()) == (NEW, 4)
+    assert (person.email, AccountChange.objects.filter(stopped_at=None).count()) == (NEW, 3)
 
 
 @pytest.mark.parametrize("language", ["lt", "en"])

@@ -176,14 +176,14 @@ def test_removal_and_erasure_go_by_the_answer_or_else_by_the_name(
     assert CallAnswer.objects.filter(text="Domina").exists() is (stays or not is_erased)
 
 
-@pytest.mark.parametrize(("answer", "addresses"), [("yes", {NEW}), ("no", {OLD, NEW})])
-def test_an_address_that_colleagues_read_leaves_the_account_until_an_undo(answer, addresses):
+@pytest.mark.parametrize("answer", ["yes", "no"])
+def test_an_organisations_address_leaves_the_account_until_an_undo(answer):
     person = represent(factories.member(contact_email=OLD), "ona", **ONA)
     EmailAddress.objects.create(user=person, email=NEW, verified=True)
     client = Client()
     client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
     client.post(reverse("account_email"), {**MAKE_PRIMARY, "is_shared": answer})
-    assert set(person.emailaddress_set.values_list("email", flat=True)) == addresses
+    assert set(person.emailaddress_set.values_list("email", flat=True)) == {NEW}
     undo_move(person)
     assert person.emailaddress_set.get(primary=True, verified=True).email == OLD
 
