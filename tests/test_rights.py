@@ -405,10 +405,7 @@ def test_a_right_is_taken_away_only_after_what_was_done_by_it(how):
     done = []
     desk = browser_of(factories.person(is_staff=True, is_superuser=True))
     address, data = {
-        "the account is closed": (
-            f"/admin/members/user/{one.voter.pk}/change/",
-            {"language": "lt", "without_voter": founder.pk},
-        ),
+        "the account is closed": (f"/admin/members/user/{one.voter.pk}/close/", {}),
         "the role is taken away": previewed_step(desk, founder, "person_left", one.voter),
         "the founder is suspended": (f"/admin/members/member/{founder.pk}/step/suspend/", {"reason": "Paprašė."}),
     }[how]

@@ -1,4 +1,4 @@
-"""Desk steps on a person's account: erasing it, resetting its second factor and changing its superuser status."""
+"""Desk steps on a person's account: closing or erasing it, resetting its second factor, and its superuser status."""
 
 from typing import Any, ClassVar
 
@@ -7,14 +7,18 @@ from django.urls import reverse
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.notes import visibility_filter
 from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.accounts import lost_factor
-from members.models import ErasureRequest, User
+from members.models import ErasureRequest, Representative, User
 from members.people import emails
+from members.people.access import clean_up_closed_account, describe_person_removal, members_referring_to_person
 from members.people.email_addresses import current_and_past_addresses
+from members.people.own_access import alerting_on_self_granted_access
+from members.people.voters import describe_loss_of_last_voter
 from members.privacy import erasure
 from members.privacy.anonymising import names_shared_with_others
 from members.privacy.table_types import records_about_user_q
@@ -96,15 +100,64 @@ class ErasePerson(Step[User]):
         return {"also": [erasure.describe_request_and_deadline(self.erasure_request)]}
 
 
-class SuperuserStep(Step[User]):
-    """The base of the steps whose obstacles depend on the superuser who takes them, `asked_by`."""
+class AccountStep(Step[User]):
+    """The base of the steps whose obstacles or previews depend on who takes them, `asked_by`."""
 
     def __init__(self, *args: Any, record: User, asked_by: User) -> None:
         self.asked_by = asked_by
         super().__init__(*args, record=record)
 
 
-class ResetSecondFactor(SuperuserStep):
+class CloseAccount(AccountStep):
+    """Nothing stands in the way of this step, not even a stale page, because it also shuts a stolen account."""
+
+    title = _("Close the account")
+    is_final = True
+
+    @classmethod
+    def obstacle(cls, record: User) -> str:
+        return "" if record.is_active else gettext("The account is closed.")
+
+    def preview(self) -> Preview:
+        person = self.record
+        sentences = [
+            gettext("The person is logged out everywhere, cannot log in and gets no email."),
+            gettext("They lose any role of voter, invitations to a role, and places at events that admit no guests."),
+            *describe_loss_of_last_voter(person.representations.all()),
+        ]
+        for member in members_referring_to_person(person):
+            sentences += describe_person_removal(member, person, self.asked_by, closes_account=True)
+        return Preview([*sentences, gettext("You can reopen the account, but that brings back nothing that is lost.")])
+
+    def take(self, by: User) -> str:
+        person = self.record
+        person.is_active = False
+        person.save(update_fields=["is_active"])
+        # Reopening the account must bring back neither an intruder's session nor, unnoticed, the right to vote.
+        end_sessions(person)
+        clean_up_closed_account(person)
+        person.representations.filter(role=Representative.Role.VOTER).delete()
+        return gettext("The account was closed.")
+
+
+class ReopenAccount(AccountStep):
+    title = _("Reopen the account")
+
+    @classmethod
+    def obstacle(cls, record: User) -> str:
+        return gettext("Nothing was changed: this is already set.") if record.is_active else ""
+
+    def preview(self) -> Preview:
+        return Preview([gettext("The person can log in again, with the roles and rights that the account still has.")])
+
+    def take(self, by: User) -> str:
+        with alerting_on_self_granted_access(by):
+            self.record.is_active = True
+            self.record.save(update_fields=["is_active"])
+        return gettext("The account was reopened.")
+
+
+class ResetSecondFactor(AccountStep):
     """Email a person a link with which they confirm the reset of their two-factor authentication."""
 
     title = _("Reset two-factor authentication")
@@ -134,7 +187,7 @@ class ResetSecondFactor(SuperuserStep):
         return gettext("We have emailed %(address)s a link.") % {"address": person.email}
 
 
-class ChangeSuperuserStatus(SuperuserStep):
+class ChangeSuperuserStatus(AccountStep):
     """The base of the steps that set another person's `is_superuser` to `new_status`."""
 
     new_status: ClassVar[bool]

@@ -10,9 +10,10 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.forms.confirming import ConfirmingForm
 from cluster_portal.base.forms.editing import OptimisticLockForm, state_of_fields
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
-from members.people.access import describe_person_removal
+from members.people.access import describe_owner_role_loss, describe_person_removal
 from members.people.access_list import listed_address_access_holder
 from members.people.invitation_views import (
     InvitationForm,
@@ -28,7 +29,7 @@ from members.permissions import is_owner, logged_in_user_or_403, members_editabl
 Role = Representative.Role
 
 
-class MemberInvitationForm(InvitationForm):
+class MemberInvitationForm(InvitationForm, ConfirmingForm):
     """An invitation to represent a member. The voter role is offered only if the member is a founder."""
 
     class Meta(InvitationForm.Meta):
@@ -40,15 +41,23 @@ class MemberInvitationForm(InvitationForm):
             )
         }
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, sender: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self.sender = sender
         choices = MemberRole.choices
         if not self.instance.organisation.is_founder:
             choices = [(role, label) for role, label in choices if role != MemberRole.VOTER]
         set_role_choices(self, choices)
 
+    def clean(self) -> None:
+        """Ask before a handover that will clear the billing email."""
+        super().clean()
+        if not self.errors and self.cleaned_data["role"] == MemberRole.SUCCESSOR:
+            losses = describe_owner_role_loss(self.instance.organisation, self.sender, reader=self.sender)
+            self.require_confirmation(losses)
 
-class RolesForm(OptimisticLockForm):
+
+class RolesForm(OptimisticLockForm, ConfirmingForm):
     """One person's roles in a member. Nobody can be made a main representative here: that takes an invitation."""
 
     NONE = "none"
@@ -123,6 +132,7 @@ def representative_list(request: HttpRequest, slug: str) -> HttpResponse:
         raise PermissionDenied
     form = MemberInvitationForm(
         request.POST if request.method == "POST" else None,
+        sender=person,
         instance=MemberInvitation(organisation=member, role=MemberRole.EDITOR),
         initial={name: request.GET[name] for name in ("email", "role") if name in request.GET},
     )
@@ -168,7 +178,7 @@ def edit_roles_view(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
     form = RolesForm(request.POST if request.method == "POST" else None, member=member, roles=roles)
     if request.method == "POST" and form.is_valid():
         try:
-            set_roles(member, person, roles=form.selected_roles(), by=logged_in_user_or_403(request), sent=request.POST)
+            set_roles(member, person, roles=form.selected_roles(), by=logged_in_user_or_403(request), form=form)
         except ValidationError as refusal:
             form.add_error(None, refusal)
         else:

@@ -5,7 +5,6 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from members.models import Member
-from members.people.access import AccessLoss, describe_access_loss
 from members.people.represented import listed_access_address, was_removed
 
 
@@ -30,20 +29,6 @@ def listed_address_access_holder(member: Member) -> AccessHolder | None:
         return AccessHolder(name=member.contact_name, address=address, why=_("contact address"))
     why = _("public email, used while there is no representative and no contact address")
     return AccessHolder(name="", address=address, why=why)
-
-
-def describe_listed_address_loss(member: Member) -> list[str]:
-    """Return sentences that say what the contact or public address would lose, such as an event place, if replaced.
-
-    The member's form at the desk shows these in advance, because it has no preview step.
-    """
-    holder = listed_address_access_holder(member)
-    if holder is None or member.status != Member.Status.ACTIVE:
-        return []
-    sentences = describe_access_loss(AccessLoss(member, addresses={holder.address.lower()}, name=holder.name))
-    if not sentences:
-        return []
-    return [_("If %(who)s loses access:") % {"who": holder.address}, *sentences]
 
 
 def describe_access_discrepancies(member: Member) -> list[str]:

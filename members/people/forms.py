@@ -9,9 +9,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.prompts import Prompts
-from members.models import Representative, User
+from members.models import User
 from members.people.email_addresses import users_with_address
-from members.people.voters import founders_losing_last_voter, require_no_voter_confirmation
 
 
 class DetailsForm(EditForm):
@@ -75,16 +74,11 @@ class PersonForm(EditForm):
 
     class Meta:
         model = User
-        fields = ("email", "first_name", "last_name", "job_title", "phone", "language", "is_active")
-        labels = {"is_active": _("The account is active")}
+        fields = ("email", "first_name", "last_name", "job_title", "phone", "language")
         help_texts = {
             "phone": _(
                 "Members see the job title and the phone number only if the person has chosen to be shown in their"
                 " contacts."
-            ),
-            "is_active": _(
-                "Without it the person cannot log in, gets no email and loses the role of voter. They are no longer a "
-                "member’s contact person, and lose their places at coming events that admit no guests."
             ),
         }
 
@@ -101,17 +95,6 @@ class PersonForm(EditForm):
                 "The person has chosen to be shown in the members’ contacts. Ask them before you add a job title or a"
                 " phone number, because members will see it."
             )
-
-    def clean(self) -> dict[str, Any]:
-        """Ask for confirmation if deactivating this account would leave a founder without a voter.
-
-        The question is a ValidationError, and submitting the form again confirms it.
-        """
-        cleaned = super().clean()
-        if cleaned.get("is_active") is False:
-            roles = Representative.objects.filter(user=self.instance.pk)
-            require_no_voter_confirmation(self.data, founders_losing_last_voter(roles.values_list("pk", flat=True)))
-        return cleaned
 
     def clean_email(self) -> str:
         """Return the email address in lower case, and reject it if it is new and an account already has it.

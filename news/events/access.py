@@ -163,9 +163,10 @@ def _plan_registration_changes(loss: AccessLoss) -> dict[Post, _RegistrationChan
     outcomes: dict[Post, _RegistrationChanges] = {}
     for row in _affected_registrations(loss).select_related("post").order_by("post__starts_at", "pk"):
         outcome = outcomes.setdefault(row.post, _RegistrationChanges())
+        other_members = members_represented_by(row.email).exclude(pk=loss.member.pk)
         if not loss.is_whole_membership and row.email not in loss.addresses:
             outcome.made_by_others.append(row)
-        elif second_member := members_represented_by(row.email).exclude(pk=loss.member.pk).first():
+        elif not loss.closes_account and (second_member := other_members.first()):
             outcome.moved[row] = second_member
         elif row in colleagues.get(row.post, []):
             outcome.colleagues.append(row)

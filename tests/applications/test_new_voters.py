@@ -161,10 +161,8 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
 
 
 def close_account(founder: Any, desk: Client) -> None:
-    """Close the account of the founder's only voter at the desk, confirming when the page asks."""
     person = founder.voter
-    address = reverse("admin:members_user_change", args=[person.pk])
-    assert desk.post(address, {"language": "lt", "without_voter": founder.pk}).status_code == 302
+    assert desk.post(reverse("admin:members_user_close", args=[person.pk])).status_code == 302
     person.refresh_from_db()
     assert not person.is_active
 

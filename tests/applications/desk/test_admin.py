@@ -392,6 +392,7 @@ def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator,
     page = desk.get(url(application, "admit")).content.decode()
     assert f"nario numeris – {former.number};" in page
     assert former.get_absolute_url() in page
+    assert "adresas mokėjimo pranešimams ištrinamas" in page
     desk.post(url(application, "admit"))
     assert list(former.steps.values_list("kind", "joined_on")) == [("readmit", former.joined_on)]
     former.refresh_from_db()

@@ -31,6 +31,7 @@ from members.permissions import founder_user_votes_for
 from members.tasks import forget_sessions
 from news.models import Post
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.markup import markup
 from tests.support.members.access import roles_in, take_step
 from tests.support.members.admin_forms import page, record
@@ -46,7 +47,7 @@ def superuser(db):
 
 def person_data(user: User, **changes) -> dict:
     fields = {name: getattr(user, name) for name in ("first_name", "last_name", "language")}
-    return {**fields, **({"is_active": "on"} if user.is_active else {}), **changes}
+    return {**fields, **changes}
 
 
 # People
@@ -79,7 +80,7 @@ def test_an_address_that_somebody_has_is_refused_in_words(desk, address):
 
 
 def test_the_coordinator_makes_nobody_staff_or_superuser_and_sets_no_password(desk, coordinator, applicant):
-    grab = {"is_staff": "on", "is_superuser": "on", "password": "x", "email": "kita@example.org", "is_active": "on"}
+    grab = {"is_staff": "on", "is_superuser": "on", "password": "x", "email": "kita@example.org"}
     for user in (applicant, coordinator):
         before = (user.is_staff, user.is_superuser, user.password, user.email)
         assert desk.post(page("user_change", user.pk), person_data(user, **grab)).status_code == 302
@@ -90,10 +91,28 @@ def test_the_coordinator_makes_nobody_staff_or_superuser_and_sets_no_password(de
 def test_the_coordinator_closes_an_account_but_not_a_colleagues(desk, applicant):
     colleague = factories.person(is_staff=True)
     for user in (applicant, colleague):
-        data = person_data(user)
-        data.pop("is_active")
-        desk.post(page("user_change", user.pk), data)
+        desk.post(page("user_close", user.pk))
     assert [User.objects.get(pk=user.pk).is_active for user in (applicant, colleague)] == [False, True]
+
+
+def test_an_administrator_closes_a_colleagues_account_but_not_her_own(client, coordinator, superuser):
+    client.force_login(superuser)
+    answers = [client.post(page("user_close", user.pk)).status_code for user in (coordinator, superuser)]
+    assert answers == [302, 403]
+
+
+def test_saving_a_persons_form_closes_nothing(desk, applicant):
+    assert desk.post(page("user_change", applicant.pk), person_data(applicant)).status_code == 302
+    assert User.objects.get(pk=applicant.pk).is_active
+
+
+def test_a_closed_account_is_reopened_without_its_old_sessions(desk, applicant):
+    thief = browser_of(applicant)
+    for step in ("user_close", "user_reopen"):
+        assert page(step, applicant.pk) in desk.get(page("user_change", applicant.pk)).text
+        assert desk.post(page(step, applicant.pk)).status_code == 302
+    assert User.objects.get(pk=applicant.pk).is_active
+    assert thief.get(reverse("my-details")).status_code == 302
 
 
 def test_the_coordinator_does_not_touch_a_superusers_account(desk, superuser):

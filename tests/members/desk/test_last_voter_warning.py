@@ -1,32 +1,20 @@
-"""Tests of the warning before a founder is left without a voter. Saving again confirms the change."""
+"""Tests of the warning before a founder is left without a voter."""
 
 import pytest
-from django.urls import reverse
 
 from members.models import Representative
 from tests.support import factories
-from tests.support.markup import markup
-from tests.support.members.access import represent, say_has_left
-from tests.support.members.admin_forms import sent_back
+from tests.support.members.access import close_account, represent, say_has_left
 
 pytestmark = pytest.mark.django_db
-WORDS = "Išsaugojus niekas negalės balsuoti"
 
 
 def voters() -> int:
     return Representative.objects.filter(role="voter", user__is_active=True).count()
 
 
-def test_closing_the_account_of_the_only_voter_is_asked_about_once(desk, founders):
-    voter = founders[0].voter
-    address = reverse("admin:members_user_change", args=[voter.pk])
-    sent = sent_back(desk.get(address))
-    del sent["is_active"]
-    page = desk.post(address, sent)
-    assert WORDS in markup(page)
-    assert f'name="without_voter" value="{founders[0].pk}"' in markup(page)
-    assert voters() == 5
-    assert desk.post(address, {**sent, "without_voter": founders[0].pk}).status_code == 302
+def test_closing_the_account_of_the_only_voter_says_so_first(desk, founders):
+    assert "niekas negalės balsuoti" in close_account(founders[0].voter, desk)
     assert voters() == 4
 
 

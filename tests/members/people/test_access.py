@@ -28,8 +28,18 @@ from tests.support.applications import questions
 from tests.support.clients import browser_of
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
+from tests.support.forms import filled_in
 from tests.support.mail.waiting import waiting
-from tests.support.members.access import account, edit_member, edit_person, represent, save, say_has_left, take_step
+from tests.support.members.access import (
+    account,
+    close_account,
+    edit_member,
+    edit_person,
+    represent,
+    save,
+    say_has_left,
+    take_step,
+)
 from tests.support.members.import_export import press, preview
 from tests.support.news.posts import make_post
 
@@ -82,7 +92,7 @@ WAYS = {
         browser_of(fees.staff_member()), member, "change_role", account("ona"), roles=["editor"]
     ),
     "hands over": hand_over,
-    "deactivated": lambda member: edit_person("ona", {"is_active": None}),
+    "deactivated": lambda member: close_account(account("ona"), browser_of(fees.staff_member())),
     "erased": lambda member: anonymise(account("ona")),
 }
 
@@ -106,6 +116,27 @@ def test_a_waiting_notice_is_recalled_when_she_leaves(alfa, way):
     send_notices(fees_awaiting_first_notice(), fees.staff_member())
     assert waiting(kind="notice") == waiting(content__file__isnull=False) == ["jonas"]
     assert Billing.objects.get().email == ""
+
+
+def test_a_main_representative_is_told_before_a_lower_role_clears_the_billing_email(alfa):
+    enter_billing_email(alfa, "ona", "private@example.net")
+    jonas = browser_of(account("jonas"))
+    url = reverse("organisation-person", args=[alfa.slug, account("ona").pk])
+    question = jonas.post(url, filled_in(jonas.get(url), "role") | {"role": "editor"})
+    assert "private@example.net" in question.text
+    assert Billing.objects.get().email
+    assert jonas.post(url, filled_in(question, "role")).status_code == 302
+    assert Billing.objects.get().email == ""
+
+
+def test_she_is_told_before_she_invites_a_successor_that_her_billing_email_will_go(alfa):
+    enter_billing_email(alfa, "ona", "private@example.net")
+    ona = browser_of(account("ona"))
+    url = reverse("organisation-people", args=[alfa.slug])
+    question = ona.post(url, {"email": "rasa@example.org", "role": "successor"})
+    assert "private@example.net" in question.text
+    assert not MemberInvitation.objects.exists()
+    assert ona.post(url, filled_in(question, "role")).status_code == 302
 
 
 def test_a_billing_email_that_the_desk_entered_is_shown_and_a_correction_recalls_its_notice(alfa, coordinator):

@@ -249,11 +249,12 @@ def test_a_founders_owner_appoints_a_voter_who_waits_and_agrees_to_leave_it_with
     owner = factories.person("ona@example.org")
     Representative.objects.create(member=founder, user=owner, role="owner")
     voter = f"{PAGE}{founder.voter.pk}/"
-    answer = browser(owner).post(voter, {"role": "editor"})
+    seen = filled_in(browser(owner).get(voter), "role")["seen"]
+    answer = browser(owner).post(voter, {"role": "editor", "seen": seen})
     assert answer.status_code == 422
-    assert f'name="without_voter" value="{founder.pk}"' in markup(answer)
+    assert "niekas negalės balsuoti" in markup(answer)
     assert "niekas negalės balsuoti" in markup(browser(owner).get(f"{voter}pasalinti/"))
-    assert browser(owner).post(voter, {"role": "editor", "without_voter": founder.pk}).status_code == 302
+    assert browser(owner).post(voter, filled_in(answer, "role")).status_code == 302
     assert browser(owner).post(f"{PAGE}{owner.pk}/", {"role": "owner", "votes": "on"}).status_code == 302
     assert require_not_none(founder.representatives.get(role="voter").waits_until) > timezone.now()
     assert founder.representatives.get(role="voter").user == owner

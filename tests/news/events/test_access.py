@@ -12,7 +12,7 @@ from cluster_portal.base.database import lock_for_share
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.desk.steps import end_due_memberships
-from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
+from members.models import AccountChange, Billing, Departure, Member, MemberInvitation, Representative, User
 from members.people.access import describe_person_removal
 from members.people.invitations import save_and_send_invitation
 from members.people.roles import set_roles
@@ -26,7 +26,7 @@ from news.models import Post, Registration
 from news.tasks import cancel_registrations_of_outsiders
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.members.access import previewed_step
+from tests.support.members.access import close_account, previewed_step
 from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import link, logged_in
@@ -83,8 +83,8 @@ def remove_at_the_desk(alfa, desk):
     desk.post(url, data)
 
 
-def close_account(alfa, desk):
-    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), is_active=None)
+def close(alfa, desk):
+    close_account(ona(), desk)
 
 
 def erase(alfa, desk):
@@ -98,7 +98,7 @@ def erase(alfa, desk):
         remove_on_people_page,
         leave,
         remove_at_the_desk,
-        close_account,
+        close,
         erase,
     ],
 )
@@ -116,6 +116,21 @@ def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_plac
     assert hers.status == "cancelled"
     assert statuses(meeting)["Benas"] == "coming"
     assert was_sent_the_link("benas")
+
+
+@pytest.mark.parametrize("has_second_member", [False, True])
+def test_closing_an_account_first_names_the_place_the_contact_and_the_billing_email(
+    has_second_member, alfa, beta, meeting, desk
+):
+    Billing.objects.create(member=alfa, email="ona@example.org")
+    register(meeting, "ona")
+    if has_second_member:
+        represent(beta, "ona")
+    said = close_account(ona(), desk)
+    assert "Iš sąrašo išbraukiami: Ona." in said
+    assert "ištrinami iš nario „Alfa“ kontaktinių duomenų" in said
+    assert "adresas mokėjimo pranešimams ištrinamas" in said
+    assert (statuses(meeting), Billing.objects.get().email) == ({"Ona": "cancelled"}, "")
 
 
 def test_an_invitation_from_before_the_removal_is_revoked(alfa):
@@ -209,7 +224,11 @@ def test_a_person_who_represents_two_members_keeps_the_place_until_both_are_gone
 def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coordinator, tmp_path):
     register(meeting, "benas")
     if way == "desk":
-        save_at_desk(desk, reverse("admin:members_member_change", args=[beta.pk]), contact_email="kitas@example.org")
+        url = reverse("admin:members_member_change", args=[beta.pk])
+        question = save_at_desk(desk, url, contact_email="kitas@example.org")
+        assert "Iš sąrašo išbraukiami: Benas." in question.text
+        assert statuses(meeting) == {"Benas": "coming"}
+        desk.post(url, filled_in(question, "_save"))
     elif way == "import":
         file = tmp_path / "nariai.csv"
         file.write_text("name,contact_email\nBeta,kitas@example.org\n")
@@ -236,13 +255,13 @@ def test_a_removed_person_loses_the_place_that_somebody_else_took_for_her(alfa, 
     assert ("Registracija atšaukta" in subjects("vadovas")) == bool(address)
 
 
-def test_the_members_form_at_the_desk_says_beforehand_which_places_a_new_contact_address_frees(beta, meeting, desk):
-    form = reverse("admin:members_member_change", args=[beta.pk])
-    assert "neteks prieigos" not in desk.get(form).text
+def test_the_members_form_asks_again_if_more_would_be_lost_than_it_said(beta, meeting, desk):
+    url = reverse("admin:members_member_change", args=[beta.pk])
     register(meeting, "benas")
-    page = desk.get(form).text
-    assert "Jei benas@example.org neteks prieigos:" in page
-    assert "Iš sąrašo išbraukiami: Benas." in page
+    question = save_at_desk(desk, url, contact_email="")
+    register(factories.event("kitas", admits_guests=False), "benas")
+    assert desk.post(url, filled_in(question, "_save")).status_code == 200
+    assert not Registration.objects.filter(status="cancelled").exists()
 
 
 def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):

@@ -132,7 +132,7 @@ def test_a_person_who_only_changes_roles_keeps_hers(alfa):
 @pytest.mark.parametrize("who", ["ona", "jonas"])
 def test_a_closed_account_loses_all(alfa, beta, who):
     User.objects.filter(pk=account(who).pk).update(is_active=False)
-    assert DELETED in " ".join(access.clean_up_closed_account(account(who)))
+    access.clean_up_closed_account(account(who))
     assert who not in authors(alfa) + authors(beta) + still_emailed()
 
 

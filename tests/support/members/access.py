@@ -35,6 +35,14 @@ def edit_person(who: str, changes: dict, by: User | None = None) -> None:
     save(by or fees.staff_member(), reverse("admin:members_user_change", args=[account(who).pk]), "phone", changes)
 
 
+def close_account(person: User, desk: Client) -> str:
+    """Take the step that closes the account, and return what its preview said."""
+    url = reverse("admin:members_user_close", args=[person.pk])
+    preview = desk.get(url)
+    assert desk.post(url, filled_in(preview, "seen")).status_code == 302
+    return preview.text
+
+
 def roles_in(member: Member) -> set[tuple[str, str]]:
     return set(member.representatives.values_list("user__email", "role"))
 
