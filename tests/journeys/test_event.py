@@ -22,7 +22,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, coordinator, live_server, settings):
     settings.SITE_URL = live_server.url
     for number in range(4):
-        user = factories.person(f"narys{number}@example.org", first_name="Narys", last_name=str(number))
+        user = factories.person(f"narys{number}@example.org", first_name="Narys", last_name="Narevičius")
         Representative.objects.create(member=factories.member(f"Įmonė {number}"), user=user, role="owner")
 
     def email(who: str, subject: str):
@@ -57,12 +57,12 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     member = person("narys1@example.org")  # Register on the event's page, with a colleague.
     member.goto("/")
     Hand(member).press("link", "Meistrų mokymai")
-    member.get_by_label("Kas dalyvaus?").fill("Narys 1\nKolegė")
+    member.get_by_label("Kas dalyvaus?").fill("Narys\nKolegė")
     Hand(member).press("button", "Registruotis")
     expect(member.get_by_role("status")).to_contain_text("Registracija patvirtinta")
 
-    for who, count in (("narys2", 8), ("narys3", 8)):  # Register many colleagues.
-        Client().post(link(who, "Kvietimas"), {"names": "\n".join(f"Meistras {who} {one}" for one in range(count))})
+    for who, job in (("narys2", "Meistras"), ("narys3", "Tekintojas")):  # Register many colleagues.
+        Client().post(link(who, "Kvietimas"), {"names": "\n".join(f"{job} {initial}." for initial in "ABCDEFGH")})
 
     # Ona gets the last place, and Jonas joins the waiting list.
     for guest, button in (
@@ -97,7 +97,7 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     desk.set_viewport_size({"width": 360, "height": 800})
     hand.begin()
     hand.open("Meistrų mokymai")
-    for name in ("Kolegė", "Narys 1", "Meistras narys2 0", "Jonas"):
+    for name in ("Kolegė", "Narys", "Meistras A.", "Jonas"):
         desk.get_by_role("button", name=name, pressed=False).first.click()
     expect(desk.locator(".figures")).to_contain_text("Dalyvavo 4 / 20")
 
