@@ -14,6 +14,7 @@ from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
 from tests.support.markup import visible_words
+from tests.support.members.access import edit_member
 from tests.support.members.import_export import cells_to_check, choose, differences, download, load, press, preview
 from tests.support.members.register import merged, page, remove
 
@@ -124,6 +125,13 @@ def test_taking_all_leaves_out_what_was_emptied_or_replaced_and_says_so(desk, tm
     _out, err = load(tmp_path, PEOPLE.format("tomas"), replace=True)
     assert addresses() == [(successor.get("email", ""), ""), ("tomas@b.lt", "tomas@b.lt")]
     assert "Alfa: left out, as it was emptied or replaced in the portal: contact_name, contact_email" in err
+
+
+def test_taking_all_leaves_out_a_contact_who_was_replaced_in_the_members_form(desk):
+    add(desk, "name;contact_name;contact_email\nAlfa;Ona;ona@a.lt\n")
+    edit_member(Member.objects.get(), {"contact_name": "Rūta", "contact_email": "ruta@a.lt"})
+    press(desk, preview(desk, "name;contact_name;contact_email\nAlfa;Ona;ona@a.lt\n"), tick="all")
+    assert Member.objects.get().contact_email == "ruta@a.lt"
 
 
 def test_taking_all_does_not_make_an_emptied_contact_the_billing_email(desk):
