@@ -11,8 +11,9 @@ from phonenumber_field import formfields, modelfields
 
 WRITE_THE_NUMBER = _("Write the number with the country’s code, for example, +370 612 34567.")
 FAX = re.compile(r"\b(faks|fax)", re.IGNORECASE)
-# The end of a second number, as in "212 3456, 57", which the phone number library would take for an extension.
-SHORTENED_NUMBER = re.compile(r"(; ?|, )[0-9]|,[0-9]{5}")
+# The end of a second number, as in "212 3456, 57" or "+49 30 123456 / 57". The phone number library would take it for
+# an extension, or for more digits of the first. An earlier slash only follows the area code.
+SHORTENED_NUMBER = re.compile(r"[,;] ?[0-9]|([0-9][^0-9]*){9}(/|\b(ir|arba|and|or)) *[0-9]")
 
 
 def split_phones(text: str) -> list[str]:
