@@ -36,7 +36,10 @@ def shared_names(names: set[str], addresses: set[str]) -> set[str]:
     people += Member.objects.exclude(pk__in=roles.values("member")).values_list("contact_name", "contact_email")
     for rows in OTHER_PEOPLE:
         people += rows.all()
-    others = {name.casefold() for name, *theirs in people if addresses.isdisjoint(map(str.lower, theirs))}
+    # A name without an address may be the person's own.
+    others = {
+        name.casefold() for name, *theirs in people if any(theirs) and addresses.isdisjoint(map(str.lower, theirs))
+    }
     return {name for name in names if " " in name and name.casefold() in others}
 
 

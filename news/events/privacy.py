@@ -2,7 +2,7 @@
 
 from django.apps import apps
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -99,3 +99,9 @@ def erase_registrations_of_user(user: User) -> None:
     with_namesake = [role.member_id for role in others if is_same_name(role.user.get_full_name(), name)]
     pks = [row.pk for row in rows.exclude(member__in=with_namesake) if is_same_name(row.name, name)]
     registering.anonymise_registrations(Registration.objects.filter(pk__in=pks))
+
+
+def registered_by_themselves() -> QuerySet:
+    """Return the names and addresses of the registrations whose address has registered nobody else."""
+    of_colleague = Registration.objects.filter(email=OuterRef("email")).exclude(name=OuterRef("name"))
+    return Registration.objects.exclude(Exists(of_colleague)).values_list("name", "email")

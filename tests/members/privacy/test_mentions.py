@@ -79,9 +79,12 @@ NAMESAKES = {
     "account": lambda: factories.person(first_name="ONA", last_name="JONAITĖ"),
     "member": lambda: factories.member(contact_name="Ona Jonaitė", contact_email="kita@example.org"),
     "application": lambda: factories.submitted(factories.person(), contact_name="Ona Jonaitė"),
-    "prospect": lambda: factories.prospect(contact_name="Ona Jonaitė"),
+    "prospect": lambda: factories.prospect(contact_name="Ona Jonaitė", email="kita@example.org"),
     "guest": lambda: factories.event().registrations.create(
         name="Ona Jonaitė", email="kita@example.org", status="coming"
+    ),
+    "participant": lambda: factories.event().registrations.create(
+        name="Ona Jonaitė", email="kita@example.org", status="coming", member=factories.member()
     ),
 }
 
@@ -120,6 +123,16 @@ def test_a_person_is_not_her_own_namesake_under_her_firms_address(desk):
     queue("Ona Jonaitė")
     assert SHARED not in desk.get(reverse("admin:members_user_anonymise", args=[person.pk])).text
     anonymise(person)
+    assert stored().subject == ERASED
+
+
+def test_a_name_without_an_address_of_its_own_is_no_namesake():
+    factories.member(contact_name="Ona Jonaitė")
+    registrations = factories.event().registrations
+    for name, email in (("Ona Jonaitė", ""), ("Ona Jonaitė", "jonas@example.org"), ("Jonas", "jonas@example.org")):
+        registrations.create(name=name, email=email, status="coming")
+    queue("Ona Jonaitė")
+    anonymise(factories.person("ona@example.org", **ONA))
     assert stored().subject == ERASED
 
 
