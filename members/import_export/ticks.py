@@ -4,7 +4,7 @@ With none ticked, an import only adds members, and completes those that have jus
 """
 
 from django.contrib.admin.models import LogEntry
-from django.db.models import Q
+from django.db.models import Count, Q
 
 from cluster_portal.identity.current import identity
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
@@ -31,15 +31,23 @@ def box_of_column(column: str, member_pk: int) -> str:
 
 
 def find_emptied_contacts() -> set[int]:
-    return set(Member.objects.filter(had_contact=True, contact_name="", contact_email="").values_list("pk", flat=True))
+    members = Member.objects.filter(had_contact=True, contact_email="")
+    return set(members.filter(Q(contact_name="") | Q(pk__in=_find_replaced_contacts())).values_list("pk", flat=True))
+
+
+def _find_replaced_contacts() -> set[int]:
+    logged = LogEntry.objects.filter(change_message=CONTACT_CHANGED).values_list("object_id", flat=True)
+    return {int(pk) for pk in logged if pk}
 
 
 def find_doubtful_boxes() -> set[str]:
     """Return the boxes that "Take all" leaves out, because the file may still name somebody who has left."""
-    replaced = LogEntry.objects.filter(change_message=CONTACT_CHANGED).values_list("object_id", flat=True)
-    contacts = {*find_emptied_contacts(), *map(int, filter(None, replaced))}
-    once_billed = BillingEvent._default_manager.filter(pgh_label="email").values("member")
-    billed = Billing.objects.filter(email="", member__in=once_billed).values_list("pk", flat=True)
+    contacts = find_emptied_contacts() | _find_replaced_contacts()
+    # The history says only when the billing email was set, and not to what. The command's own changes raise no doubt.
+    changes = BillingEvent._default_manager.filter(pgh_label="email").values("member")
+    repeated = changes.annotate(count=Count("pk")).filter(count__gt=1).values("member")
+    is_replaced = Q(member__in=repeated) & Q(member__in=changes.filter(pgh_context__metadata__has_key="user"))
+    billed = Billing.objects.filter(Q(email="", member__in=changes) | is_replaced).values_list("pk", flat=True)
     return {box_of_column(CONTACT, pk) for pk in contacts} | {box_of_column(BILLING_EMAIL, pk) for pk in billed}
 
 

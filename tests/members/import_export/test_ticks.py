@@ -122,8 +122,8 @@ def test_taking_all_leaves_out_what_was_emptied_or_replaced_and_says_so(desk, tm
     assert checked.text.count("Portale tai buvo ištrinta arba pakeista") == 2
     press(desk, checked, tick="all")
     assert addresses() == [(successor.get("email", ""), ""), ("rasa@b.lt", "rasa@b.lt")]
-    _out, err = load(tmp_path, PEOPLE.format("tomas"), replace=True)
-    assert addresses() == [(successor.get("email", ""), ""), ("tomas@b.lt", "tomas@b.lt")]
+    _out, err = load(tmp_path, PEOPLE.format("rasa"), replace=True)
+    assert addresses() == [(successor.get("email", ""), ""), ("rasa@b.lt", "rasa@b.lt")]
     assert "Alfa: left out, as it was emptied or replaced in the portal: contact_name, contact_email" in err
 
 
@@ -132,6 +132,28 @@ def test_taking_all_leaves_out_a_contact_who_was_replaced_in_the_members_form(de
     edit_member(Member.objects.get(), {"contact_name": "Rūta", "contact_email": "ruta@a.lt"})
     press(desk, preview(desk, "name;contact_name;contact_email\nAlfa;Ona;ona@a.lt\n"), tick="all")
     assert Member.objects.get().contact_email == "ruta@a.lt"
+
+
+def test_taking_all_of_an_old_list_brings_back_nobody_whom_a_newer_list_replaced(desk):
+    old = "name;contact_name;contact_email;billing_email\nAlfa;Ona;ona@a.lt;ona@a.lt\n"
+    for content in (old, old.replace("Ona", "Rūta").replace("ona", "ruta"), old):
+        press(desk, preview(desk, content), tick="all")
+    assert addresses() == [("ruta@a.lt", "ruta@a.lt")]
+    press(desk, preview(desk, "name;billing_email\nAlfa;ona@a.lt\n"), tick="all")
+    assert addresses() == [("ruta@a.lt", "ruta@a.lt")]
+
+
+def test_the_command_may_replace_its_own_contacts_again_and_again(tmp_path):
+    for name in ("jonas", "rasa", "tomas"):
+        load(tmp_path, PEOPLE.format(name), replace=True)
+    assert addresses()[1] == ("tomas@b.lt", "tomas@b.lt")
+
+
+def test_taking_all_does_not_publish_an_emptied_address_whose_name_stayed(desk):
+    add(desk, "name;contact_name;contact_email\nAlfa;Ona;ona@a.lt\n")
+    edit_member(Member.objects.get(), {"contact_email": ""})
+    press(desk, preview(desk, "name;Viešas el. paštas\nAlfa;ona@a.lt\n"), tick="all")
+    assert Member.objects.get().email == ""
 
 
 def test_taking_all_does_not_make_an_emptied_contact_the_billing_email(desk):
@@ -185,7 +207,7 @@ def test_a_typed_value_is_saved_for_its_member_alone(desk, tick, founded):
 def test_an_untouched_proposal_says_that_it_needs_its_tick(desk):
     factories.member("Alfa", founded=1990)
     checked = choose(desk, "name;joined_on;founded\nAlfa;2019;1999\n")
-    assert "tik tada, jei pažymėsite" in cells_to_check(checked, "hint")[0][0]
+    assert "tik tada, jei žemiau pažymėsite" in cells_to_check(checked, "hint")[0][0]
     press(desk, checked, tick="founded")
     assert Member.objects.values_list("joined_on", "founded").get() == (None, 1999)
 

@@ -27,7 +27,7 @@ from news.tasks import cancel_registrations_of_outsiders
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.members.access import close_account, previewed_step
-from tests.support.members.import_export import preview
+from tests.support.members.import_export import press, preview
 from tests.support.members.steps import apply_step_by_kind
 from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import link, logged_in
@@ -242,6 +242,15 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
 def test_an_import_says_beside_the_tick_whose_place_it_would_take(beta, meeting, desk):
     register(meeting, "benas")
     assert "Iš sąrašo išbraukiami: Benas." in preview(desk, "name,contact_email\nBeta,kitas@example.org\n").text
+
+
+def test_an_address_typed_in_an_import_takes_no_place_without_the_tick(beta, meeting, desk):
+    register(meeting, "benas")
+    checked = preview(desk, "name,contact_email\nBeta,kitas\n")
+    checked = press(desk, checked, "recheck", typed={"2-contact_email": "kitas@example.org"}, tick="")
+    assert "Iš sąrašo išbraukiami: Benas." in checked.text
+    press(desk, checked, tick="")
+    assert statuses(meeting) == {"Benas": "coming"}
 
 
 def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeting, desk):
