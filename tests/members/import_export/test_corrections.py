@@ -36,6 +36,10 @@ def desk(desk):
     return desk
 
 
+def test_a_year_before_the_clusters_formation_is_not_proposed_as_another_year(desk):
+    assert cells_to_check(choose(desk, "name;joined_on\nAlfa;2017\n"), "value") == [("2017-01-01",)]
+
+
 def test_the_proposals_import_the_whole_list_and_never_undo_a_correction(desk):
     factories.member("Pajūrio universitetas", is_founder=True)
     press(desk, choose(desk, LIST))
