@@ -24,7 +24,7 @@ def test_a_card_goes_through_a_note_a_task_and_an_application_to_the_member(pers
     phone.get_by_label("El. pašto adresas").fill(applicant.email)
     hand.press("button", "Išsaugoti")
 
-    phone.get_by_label("Įrašykite pastabą").fill("Domisi bendru stendu.")
+    phone.get_by_label("Įrašykite vidinę pastabą").fill("Domisi bendru stendu.")
     hand.press("button", "Skambutis")
     phone.locator("#invitations summary").press("Enter")
     assert faults(phone, "prospect") == []

@@ -30,7 +30,7 @@ from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.seals import broken_seal_times
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
-from members.models import FeeClass, FeeSettings, Member, Tag, TagCoverage, User
+from members.models import FeeClass, FeeSettings, Member, Tag, TagCoverage, TagGroup, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
@@ -290,6 +290,26 @@ def _expect_newer_wordings(before: list[dict], now: list[dict]) -> None:
             tag["related"] = related[tag["id"]]
 
 
+def _expect_group_of_vehicles(before: dict[str, list[dict]]) -> None:
+    """Move the archive's two terms for vehicles into their own group, which follows that of machinery."""
+    vehicles = TagGroup.objects.get(slug="transporto-priemones")
+    moved = set(vehicles.terms.values_list("pk", flat=True))
+    assert len(moved) == 2
+    for tag in before["members_tag"]:
+        if tag["id"] in moved and "group_id" in tag:
+            tag["group_id"] = vehicles.pk
+    for coverage in before.get("members_tagcoverage", []):
+        if coverage["tag_id"] in moved and "groups" in coverage:
+            coverage["groups"] = [vehicles.pk]
+    for group in before.get("members_taggroup", []):
+        if group["position"] >= vehicles.position:
+            group["position"] += 1
+    # The new vocabulary renews every member's row, whose trigger then notes that it has a contact person.
+    for member in before["members_member"]:
+        if "had_contact" in member and member["contact_email"]:
+            member["had_contact"] = True
+
+
 def _expect_later_calendar_versions(before: list[dict], now: list[dict]) -> None:
     """Let the posts skip the versions of their calendar entries that a restore may have lost."""
     versions = {post["id"]: post["sequence"] for post in now}
@@ -464,6 +484,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             emailed = "\n".join(content["text"] for content in before["mail_content"])
             _expect_conversions(before)
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
+            _expect_group_of_vehicles(before)
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
