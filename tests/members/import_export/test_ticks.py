@@ -207,7 +207,7 @@ def test_a_typed_value_is_saved_for_its_member_alone(desk, tick, founded):
 def test_an_untouched_proposal_says_that_it_needs_its_tick(desk):
     factories.member("Alfa", founded=1990)
     checked = choose(desk, "name;joined_on;founded\nAlfa;2019;1999\n")
-    assert "tik tada, jei žemiau pažymėsite" in cells_to_check(checked, "hint")[0][0]
+    assert "tik tada, jei pažymėsite" in cells_to_check(checked, "hint")[0][0]
     press(desk, checked, tick="founded")
     assert Member.objects.values_list("joined_on", "founded").get() == (None, 1999)
 
