@@ -30,19 +30,21 @@ def box_of_column(column: str, member_pk: int) -> str:
     return column
 
 
-def find_emptied_contacts() -> set[int]:
+def find_emptied_contacts(replaced_pks: set[int]) -> set[int]:
     members = Member.objects.filter(had_contact=True, contact_email="")
-    return set(members.filter(Q(contact_name="") | Q(pk__in=_find_replaced_contacts())).values_list("pk", flat=True))
+    return set(members.filter(Q(contact_name="") | Q(pk__in=replaced_pks)).values_list("pk", flat=True))
 
 
-def _find_replaced_contacts() -> set[int]:
+def find_replaced_contacts() -> set[int]:
     logged = LogEntry.objects.filter(change_message=CONTACT_CHANGED).values_list("object_id", flat=True)
     return {int(pk) for pk in logged if pk}
 
 
-def find_doubtful_boxes() -> set[str]:
-    """Return the boxes that "Take all" leaves out, because the file may still name somebody who has left."""
-    contacts = find_emptied_contacts() | _find_replaced_contacts()
+def find_doubtful_boxes(contacts: set[int]) -> set[str]:
+    """Return the boxes that "Take all" leaves out, because the file may still name somebody who has left.
+
+    `contacts` has the primary keys of the members whose contact person was emptied or replaced.
+    """
     # The history says only when the billing email was set, and not to what. The command's own changes raise no doubt.
     changes = BillingEvent._default_manager.filter(pgh_label="email").values("member")
     repeated = changes.annotate(count=Count("pk")).filter(count__gt=1).values("member")
