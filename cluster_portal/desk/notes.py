@@ -1,9 +1,8 @@
-"""The admins for the staff's notes and tasks.
+"""The admin of the staff's notes, and what it shares with that of their tasks.
 
-Both appear on the page of the record that they concern. Tasks also appear on the start page.
+Both appear on the page of the record that they concern.
 """
 
-from datetime import timedelta
 from typing import Any, ClassVar, cast
 
 from django import forms
@@ -13,30 +12,25 @@ from django.core.exceptions import ValidationError
 from django.db import models
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import URLPattern, reverse
-from django.utils import timezone
-from django.utils.decorators import method_decorator
-from django.utils.translation import gettext, gettext_noop, pgettext_lazy
+from django.urls import reverse
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
-from django.views.decorators.http import require_POST
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
-from cluster_portal.desk.filters import OpenByDefaultFilter
 from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Link, Subject
-from cluster_portal.desk.permissions import Account, is_coordinator, staff_with_access, works_on
-from cluster_portal.desk.rows import Row, Source
+from cluster_portal.desk.permissions import Account, is_coordinator, works_on
 
 
-def _record_page_url(record: models.Model | None) -> str:
+def record_page_url(record: models.Model | None) -> str:
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).url
 
 
-def _permitted_content_types(person: Account) -> list[ContentType]:
+def permitted_content_types(person: Account) -> list[ContentType]:
     """Return the content types of the records to which this staff member may attach notes and tasks."""
     accessible_models = [
         model
@@ -49,7 +43,7 @@ def _permitted_content_types(person: Account) -> list[ContentType]:
 def _record_from_reference(request: HttpRequest, about: str) -> models.Model | None:
     """Return the record that `about` names as "<content type ID>-<pk>", or None if the user can open no such record."""
     content_type_id, _dash, pk = about.partition("-")
-    for content_type in _permitted_content_types(request.user):
+    for content_type in permitted_content_types(request.user):
         if str(content_type.pk) == content_type_id:
             return desk_admin_for(require_not_none(content_type.model_class())).get_object(request, pk)
     return None
@@ -60,7 +54,7 @@ def visibility_filter(person: Account) -> models.Q:
 
     They are those attached to no record, and those attached to a type of record that the person has access to.
     """
-    return models.Q(content_type=None) | models.Q(content_type__in=_permitted_content_types(person))
+    return models.Q(content_type=None) | models.Q(content_type__in=permitted_content_types(person))
 
 
 class AboutForm(EditForm):
@@ -95,27 +89,6 @@ class NoteForm(AboutForm):
         fields = ("kind", "day", "text")
 
 
-class TaskForm(AboutForm):
-    prompts: ClassVar = {
-        "text": _("Write what is to be done."),
-        "due_on": _("Choose the day by which it is to be done."),
-        "assignee": _("Choose who does it."),
-    }
-
-    class Meta:
-        model = Task
-        fields = ("text", "due_on", "assignee")
-
-    def clean(self) -> dict[str, Any]:
-        """Check that the assignee has access to the record that the task concerns."""
-        cleaned = super().clean()
-        assignee = cleaned.get("assignee")
-        content_type = self.instance.content_type
-        if assignee and content_type and content_type not in _permitted_content_types(assignee):
-            self.add_error("assignee", _("This person does not work on such records: choose somebody else."))
-        return cleaned
-
-
 class AboutAdmin(DeskAdmin):
     """The base admin for notes and tasks. They are added from a record's page, and saving returns there."""
 
@@ -148,7 +121,7 @@ class AboutAdmin(DeskAdmin):
         else:
             record = _record_from_reference(request, request.POST.get("about") or request.GET.get("about", ""))
         context["adminform"].form["text"].help_text = describe_readers(record)
-        page = _record_page_url(record)
+        page = record_page_url(record)
         context |= {"record": record, "record_page": page, "back_link": Link(gettext("Back"), page)}
         return super().render_change_form(request, context, *args, **kwargs)
 
@@ -177,7 +150,7 @@ class AboutAdmin(DeskAdmin):
         messages.success(request, gettext("Saved."))
         if obj.record is None:
             return redirect("admin:index")
-        return redirect(f"{_record_page_url(obj.record)}#timeline")
+        return redirect(f"{record_page_url(obj.record)}#timeline")
 
     response_change = response_add
 
@@ -202,137 +175,3 @@ class NoteAdmin(AboutAdmin):
         if not change:
             obj.author_id = require_not_none(request.user.pk)
         super().save_model(request, obj, form, change)
-
-
-class DoneFilter(OpenByDefaultFilter):
-    parameter_name = "done"
-
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
-        """Offer the choice "done". Open tasks are the default and need no choice of their own."""
-        return [("yes", pgettext_lazy("tasks", "done"))]
-
-    def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
-        return queryset.filter(done_at__isnull=self.value() != "yes")
-
-
-@admin.register(Task)
-class TaskAdmin(AboutAdmin):
-    form = TaskForm
-    list_title = _("Tasks")
-    add_title = _("New task")
-    change_title = _("Task")
-    added = gettext_noop("A task was set.")
-    changed = gettext_noop("A task was changed.")
-    removed = gettext_noop("A task was removed.")
-    list_display = ["text", "due_on", "assignee", "record_link"]
-    list_filter = [DoneFilter]
-    list_select_related = ["assignee"]
-    search_fields = ["text"]
-    search_help_text = _("Search by what is to be done")
-
-    def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        return super().get_queryset(request).prefetch_related("record")
-
-    @admin.display(description=_("about"))
-    def record_link(self, task: Task) -> str:
-        return str(task.record or "–")
-
-    def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
-        return {
-            **super().get_changeform_initial_data(request),
-            "assignee": request.user.pk,
-            "due_on": timezone.localdate() + timedelta(days=7),
-        }
-
-    def formfield_for_foreignkey(
-        self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
-    ) -> forms.ModelChoiceField | None:
-        """Offer only staff as assignees, because nobody else sees tasks."""
-        kwargs.setdefault("queryset", staff_with_access().order_by("first_name", "email"))
-        return super().formfield_for_foreignkey(db_field, request, **kwargs)
-
-    def get_urls(self) -> list[URLPattern]:
-        return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
-
-    @method_decorator(require_POST)
-    def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Mark the task as done and log that, then redirect to its record's page or to the start page.
-
-        If it is done already, only tell the user who did it.
-        """
-        self.lock(str(pk))
-        task = self.get_editable_or_404(request, pk)
-        if task.done_at:
-            messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
-        else:
-            task.done_at = timezone.now()
-            task.done_by_id = require_not_none(request.user.pk)
-            task.save(update_fields=["done_at", "done_by"])
-            self.log_change(request, task, gettext_noop("A task was done."))
-            messages.success(request, gettext("Done: %(task)s") % {"task": task})
-        return redirect(_record_page_url(task.record))
-
-
-def open_tasks_assigned_to(person: Account) -> models.QuerySet:
-    """Return the open tasks assigned to the person, except those about records that the person may not access."""
-    return Task.objects.open().filter(visibility_filter(person), assignee=person.pk)
-
-
-def orphaned_tasks(person: Account) -> models.QuerySet:
-    """Return the open tasks whose assignee is not current staff or has no access to the task's record.
-
-    Only the tasks that `person` may see are included.
-    """
-    assignee_has_access = models.Q(content_type=None, assignee__in=staff_with_access().order_by().values("pk"))
-    for content_type in _permitted_content_types(person):
-        area = desk_admin_for(require_not_none(content_type.model_class())).area
-        assignee_has_access |= models.Q(
-            content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
-        )
-    return Task.objects.open().filter(visibility_filter(person)).exclude(assignee_has_access)
-
-
-def _describe_due_date(row: Row) -> str:
-    """Say when the task was due."""
-    return gettext("Your task, due %(when)s") % {"when": row.age}
-
-
-TASK_PAGE = "admin:desk_task_change"
-# The start page lists tasks that are due or orphaned as to-do items, and later tasks as upcoming dates.
-WAITING = [
-    Source(
-        name="tasks",
-        title=_("Do your tasks"),
-        records=lambda person: open_tasks_assigned_to(person).filter(due_on__lte=timezone.localdate()),
-        only_if=Task.objects.open,
-        page=TASK_PAGE,
-        label="text",
-        moment="due_on",
-        describe=_describe_due_date,
-        icon="square-check",
-    ),
-    Source(
-        name="tasks-left-behind",
-        title=_("Reassign the tasks of former colleagues"),
-        records=orphaned_tasks,
-        only_if=Task.objects.open,
-        page=TASK_PAGE,
-        label="text",
-        moment="due_on",
-        row_title=_("Reassign the task “%(name)s”"),
-        describe=lambda row: gettext("The person assigned no longer works on this: choose someone else"),
-        icon="square-check",
-    ),
-]
-DATES = [
-    Source(
-        name="tasks",
-        title=_("Task"),
-        records=lambda person: open_tasks_assigned_to(person).filter(due_on__gt=timezone.localdate()),
-        only_if=Task.objects.open,
-        page=TASK_PAGE,
-        label="text",
-        moment="due_on",
-        hint=_("Your task"),
-    )
-]

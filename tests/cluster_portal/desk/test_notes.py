@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.desk.notes import open_tasks_assigned_to
+from cluster_portal.desk.task_admin import open_tasks_assigned_to
 from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.markup import markup

@@ -1,0 +1,179 @@
+"""The admin of the staff's tasks, and their rows on the start page."""
+
+from datetime import timedelta
+from typing import Any, ClassVar
+
+from django import forms
+from django.contrib import admin, messages
+from django.db import models
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import URLPattern
+from django.utils import timezone
+from django.utils.decorators import method_decorator
+from django.utils.translation import gettext, gettext_noop, pgettext_lazy
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_POST
+
+from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.filters import OpenByDefaultFilter
+from cluster_portal.desk.models import Task
+from cluster_portal.desk.notes import AboutAdmin, AboutForm, permitted_content_types, record_page_url, visibility_filter
+from cluster_portal.desk.permissions import Account, staff_with_access
+from cluster_portal.desk.rows import Row, Source
+
+
+class TaskForm(AboutForm):
+    prompts: ClassVar = {
+        "text": _("Write what is to be done."),
+        "due_on": _("Choose the day by which it is to be done."),
+        "assignee": _("Choose who does it."),
+    }
+
+    class Meta:
+        model = Task
+        fields = ("text", "due_on", "assignee")
+
+    def clean(self) -> dict[str, Any]:
+        """Check that the assignee has access to the record that the task concerns."""
+        cleaned = super().clean()
+        assignee = cleaned.get("assignee")
+        content_type = self.instance.content_type
+        if assignee and content_type and content_type not in permitted_content_types(assignee):
+            self.add_error("assignee", _("This person does not work on such records: choose somebody else."))
+        return cleaned
+
+
+class DoneFilter(OpenByDefaultFilter):
+    parameter_name = "done"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+        """Offer the choice "done". Open tasks are the default and need no choice of their own."""
+        return [("yes", pgettext_lazy("tasks", "done"))]
+
+    def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
+        return queryset.filter(done_at__isnull=self.value() != "yes")
+
+
+@admin.register(Task)
+class TaskAdmin(AboutAdmin):
+    form = TaskForm
+    list_title = _("Tasks")
+    add_title = _("New task")
+    change_title = _("Task")
+    added = gettext_noop("A task was set.")
+    changed = gettext_noop("A task was changed.")
+    removed = gettext_noop("A task was removed.")
+    list_display = ["text", "due_on", "assignee", "record_link"]
+    list_filter = [DoneFilter]
+    list_select_related = ["assignee"]
+    search_fields = ["text"]
+    search_help_text = _("Search by what is to be done")
+
+    def get_queryset(self, request: HttpRequest) -> models.QuerySet:
+        return super().get_queryset(request).prefetch_related("record")
+
+    @admin.display(description=_("about"))
+    def record_link(self, task: Task) -> str:
+        return str(task.record or "–")
+
+    def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
+        return {
+            **super().get_changeform_initial_data(request),
+            "assignee": request.user.pk,
+            "due_on": timezone.localdate() + timedelta(days=7),
+        }
+
+    def formfield_for_foreignkey(
+        self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
+    ) -> forms.ModelChoiceField | None:
+        """Offer only staff as assignees, because nobody else sees tasks."""
+        kwargs.setdefault("queryset", staff_with_access().order_by("first_name", "email"))
+        return super().formfield_for_foreignkey(db_field, request, **kwargs)
+
+    def get_urls(self) -> list[URLPattern]:
+        return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
+
+    @method_decorator(require_POST)
+    def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Mark the task as done and log that, then redirect to its record's page or to the start page.
+
+        If it is done already, only tell the user who did it.
+        """
+        self.lock(str(pk))
+        task = self.get_editable_or_404(request, pk)
+        if task.done_at:
+            messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
+        else:
+            task.done_at = timezone.now()
+            task.done_by_id = require_not_none(request.user.pk)
+            task.save(update_fields=["done_at", "done_by"])
+            self.log_change(request, task, gettext_noop("A task was done."))
+            messages.success(request, gettext("Done: %(task)s") % {"task": task})
+        return redirect(record_page_url(task.record))
+
+
+def open_tasks_assigned_to(person: Account) -> models.QuerySet:
+    """Return the open tasks assigned to the person, except those about records that the person may not access."""
+    return Task.objects.open().filter(visibility_filter(person), assignee=person.pk)
+
+
+def orphaned_tasks(person: Account) -> models.QuerySet:
+    """Return the open tasks whose assignee is not current staff or has no access to the task's record.
+
+    Only the tasks that `person` may see are included.
+    """
+    assignee_has_access = models.Q(content_type=None, assignee__in=staff_with_access().order_by().values("pk"))
+    for content_type in permitted_content_types(person):
+        area = desk_admin_for(require_not_none(content_type.model_class())).area
+        assignee_has_access |= models.Q(
+            content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
+        )
+    return Task.objects.open().filter(visibility_filter(person)).exclude(assignee_has_access)
+
+
+def _describe_due_date(row: Row) -> str:
+    """Say when the task was due."""
+    return gettext("Your task, due %(when)s") % {"when": row.age}
+
+
+TASK_PAGE = "admin:desk_task_change"
+# The start page lists tasks that are due or orphaned as to-do items, and later tasks as upcoming dates.
+WAITING = [
+    Source(
+        name="tasks",
+        title=_("Do your tasks"),
+        records=lambda person: open_tasks_assigned_to(person).filter(due_on__lte=timezone.localdate()),
+        only_if=Task.objects.open,
+        page=TASK_PAGE,
+        label="text",
+        moment="due_on",
+        describe=_describe_due_date,
+        icon="square-check",
+    ),
+    Source(
+        name="tasks-left-behind",
+        title=_("Reassign the tasks of former colleagues"),
+        records=orphaned_tasks,
+        only_if=Task.objects.open,
+        page=TASK_PAGE,
+        label="text",
+        moment="due_on",
+        row_title=_("Reassign the task “%(name)s”"),
+        describe=lambda row: gettext("The person assigned no longer works on this: choose someone else"),
+        icon="square-check",
+    ),
+]
+DATES = [
+    Source(
+        name="tasks",
+        title=_("Task"),
+        records=lambda person: open_tasks_assigned_to(person).filter(due_on__gt=timezone.localdate()),
+        only_if=Task.objects.open,
+        page=TASK_PAGE,
+        label="text",
+        moment="due_on",
+        hint=_("Your task"),
+    )
+]
