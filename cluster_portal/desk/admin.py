@@ -87,6 +87,8 @@ class DeskAdmin(admin.ModelAdmin):
     purpose: StrOrPromise = ""
     # Whether staff can add notes and tasks to the records.
     takes_notes = False
+    # The field or expression that names a record beside its notes and tasks.
+    record_name: str | models.Func = "name"
     # Titles are written out in full. Django would insert the model's name in the wrong Lithuanian case.
     list_title: StrOrPromise = ""
     add_title: StrOrPromise = ""

@@ -30,14 +30,27 @@ def record_page_url(record: models.Model | None) -> str:
     return Subject(type(record), record.pk).url
 
 
+def _admins_that_take_notes() -> list[DeskAdmin]:
+    admins = admin.site._registry.values()
+    return [model_admin for model_admin in admins if isinstance(model_admin, DeskAdmin) and model_admin.takes_notes]
+
+
 def permitted_content_types(person: Account) -> list[ContentType]:
     """Return the content types of the records to which this staff member may attach notes and tasks."""
     accessible_models = [
-        model
-        for model, model_admin in admin.site._registry.items()
-        if isinstance(model_admin, DeskAdmin) and model_admin.takes_notes and works_on(person, model_admin.area)
+        model_admin.model for model_admin in _admins_that_take_notes() if works_on(person, model_admin.area)
     ]
     return list(ContentType.objects.get_for_models(*accessible_models).values())
+
+
+def record_name_expression() -> models.Case:
+    """Return an SQL expression for the name of the record that a note or task concerns. It is NULL without one."""
+    names = []
+    for model_admin in _admins_that_take_notes():
+        record = model_admin.model._base_manager.filter(pk=models.OuterRef("object_id")).order_by()
+        name = models.Subquery(record.values_list(model_admin.record_name))
+        names.append(models.When(content_type__model=model_admin.opts.model_name, then=name))
+    return models.Case(*names, output_field=models.TextField())
 
 
 def _record_from_reference(request: HttpRequest, about: str) -> models.Model | None:

@@ -12,7 +12,7 @@ from django.contrib.auth.models import AbstractBaseUser, BaseUserManager, Permis
 from django.contrib.postgres.fields import ArrayField
 from django.db import models, transaction
 from django.db.models import CheckConstraint, F, Q, QuerySet, UniqueConstraint, Value
-from django.db.models.functions import Lower
+from django.db.models.functions import Concat, Lower, Trim
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -27,6 +27,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator
 PART_OF_A_PHONE_NUMBER = re.compile(r"\+?([ ()-]*[0-9]){5,}")
 # The number of digits in a Lithuanian phone number without its prefix, which people write as +370, 0 or 8.
 SIGNIFICANT_DIGITS = 8
+FULL_NAME = Trim(Concat("first_name", Value(" "), "last_name", output_field=models.CharField()))
 
 
 class UserManager(BaseUserManager["User"]):
