@@ -14,7 +14,6 @@ from django.db.models import (
     Q,
     QuerySet,
     Subquery,
-    Value,
 )
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Coalesce
@@ -38,7 +37,7 @@ from applications.workflow.balloting import why_cannot_close_voting
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
-from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
@@ -325,17 +324,13 @@ CHECKLIST = [
 
 
 def search_applications(term: str) -> QuerySet:
-    """Return the submitted applications that match a search term.
-
-    The term is compared with the organisation's and contact person's names, the company code, the applicant's email
-    address and the reference number.
-    """
-    submitted = Application.objects.filter(submitted_at__isnull=False)
-    return submitted.annotate(names=normalised_text_expression("name", "legal_name", "contact_name")).filter(
-        Q(names__contains=normalised_text_expression(Value(term)))
+    """Return the submitted applications that match by a name, a contact, the company code or the reference number."""
+    fields = ("name", "legal_name", "contact_name", "contact_email", "applicant__email")
+    return Application.objects.filter(
+        search_filter(term, *fields, phones=("contact_phone",))
         | Q(company_code=term)
-        | Q(applicant__email__icontains=term)
-        | Q(pk__in=Application.objects.with_reference(term))
+        | Q(pk__in=Application.objects.with_reference(term)),
+        submitted_at__isnull=False,
     )
 
 

@@ -38,6 +38,7 @@ from cluster_portal.desk.log.reading import read_page
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import HELP, SECTIONS, Link, build_menu
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
+from cluster_portal.desk.places import find_places
 from cluster_portal.desk.rows import SEARCHED, Source, Urgency, search
 
 QUERY_LENGTH = 100
@@ -214,8 +215,11 @@ class CoordinatorSite(admin.AdminSite):
 
     def search(self, request: HttpRequest) -> TemplateResponse:
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
-        found = search(words, self.visible_sources(SEARCHED, request), request.user)
-        return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
+        groups = search(words, self.visible_sources(SEARCHED, request), request.user)
+        # Pages come first, so a weak match among them would stand in the way of a record.
+        places = find_places(words, request, build_menu(request, self.desk_admins()), is_strict=bool(groups))
+        title = _("Search the desk")
+        return self.show(request, "admin/search.html", title, searched_for=words, groups=groups, places=places)
 
     def audit_log_view(self, request: HttpRequest) -> TemplateResponse:
         admins = self.visible_admins(request)

@@ -2,13 +2,14 @@
 
 from datetime import timedelta
 
-from django.db.models import Exists, F, Func, Q, QuerySet, TextField, Value
+from django.db.models import Exists, Min, Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base import erased
 from cluster_portal.base.dates import day_in_words
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, join_with_dots
 from cluster_portal.desk.start_page import Item, Part
@@ -23,16 +24,11 @@ EMAIL_LATE_AFTER = timedelta(minutes=10)
 
 
 def search_emails(query: str) -> QuerySet:
-    """Return the emails whose subject (ignoring diacritics) or recipient contains `query`.
-
-    Emails whose recipient has been erased are left out.
-    """
-    emails = OutgoingMail.objects.exclude(to__endswith=f"@{erased.DOMAIN}").annotate(plain=unaccented(F("subject")))
-    return emails.filter(Q(plain__icontains=unaccented(Value(query))) | Q(to__icontains=query))
-
-
-def unaccented(text: F | Value) -> Func:
-    return Func(text, function="f_unaccent", output_field=TextField())
+    """Return the emails that match by their subject or recipient, unless the recipient has been erased."""
+    # Hundreds of emails share a subject. Filtering by an aggregate makes PostgreSQL search each subject only once.
+    subjects = OutgoingMail.objects.order_by().values("subject").annotate(shared=Min("subject"))
+    has_subject = Q(subject__in=subjects.filter(search_filter(query, "shared")).values("subject"))
+    return OutgoingMail.objects.exclude(to__endswith=f"@{erased.DOMAIN}").filter(has_subject | Q(to__icontains=query))
 
 
 def delivery_problems() -> dict[str, object]:

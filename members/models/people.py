@@ -1,6 +1,5 @@
 """User accounts, changes to their credentials, and requests to erase them."""
 
-import re
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -21,12 +20,9 @@ from cluster_portal.base import erased
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.phones import PhoneField
 from cluster_portal.base.text.cleaning import AddressField, LineField
-from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 
-PART_OF_A_PHONE_NUMBER = re.compile(r"\+?([ ()-]*[0-9]){5,}")
-# The number of digits in a Lithuanian phone number without its prefix, which people write as +370, 0 or 8.
-SIGNIFICANT_DIGITS = 8
 FULL_NAME = Trim(Concat("first_name", Value(" "), "last_name", output_field=models.CharField()))
 
 
@@ -50,17 +46,12 @@ class UserManager(BaseUserManager["User"]):
         return user
 
     def sought(self, text: str) -> QuerySet[User]:
-        """Return the people whose name, email address or phone number contains the text of a search at the desk.
+        """Return the people whose name, email address or phone number matches a search at the desk.
 
         People whose data were erased are left out.
         """
-        matches = Q(names__contains=normalised_text_expression(Value(text))) | Q(email__icontains=text)
-        if PART_OF_A_PHONE_NUMBER.fullmatch(text):
-            digits = re.findall("[0-9]", text)[-SIGNIFICANT_DIGITS:]
-            # Numbers are stored with separators between groups of digits.
-            matches |= Q(phone__regex="[ -]?".join(digits))
         people = self.exclude(email__endswith=f"@{erased.DOMAIN}")
-        return people.alias(names=normalised_text_expression("first_name", "last_name")).filter(matches)
+        return people.filter(search_filter(text, "first_name", "last_name", "email", phones=("phone",)))
 
 
 @pghistory.track(

@@ -6,10 +6,13 @@ Run as a program, it prints the median milliseconds as JSON: `python -m tests.be
 import json
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from itertools import cycle, islice, product
 from statistics import median
 
 import django
+from django.db import connection
 from django.urls import reverse
+from django.utils import timezone
 
 from tests.benchmarks.actions import (
     Stopwatch,
@@ -27,26 +30,29 @@ from tests.benchmarks.questions import MOST_GROWTH, ROUNDS_MAX
 MEMBERS = ("small", "usual")
 # Nothing in an ordinary week should take longer.
 WEEKLY_MS = 500
+SEARCH_MS = 150
+# A word of every note, a name in the other order, a phone number and a question.
+SEARCHES = ("mokesčiai", "Petraitis Jonas", "8 612 00007", "kaip pakeisti banko sąskaitą")
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
     effort = bench.effort
     printed = bench.run(__name__, *map(str, (min(effort.rounds, ROUNDS_MAX), effort.small, effort.usual)))
-    for is_weekly, few, many in json.loads(printed.splitlines()[-1]):
-        limits = {"ratio_at_most": MOST_GROWTH, "at_most": WEEKLY_MS if is_weekly else None}
+    for most_ms, few, many in json.loads(printed.splitlines()[-1]):
+        limits = {"ratio_at_most": MOST_GROWTH, "at_most": most_ms}
         for name, ms in many.items():
             yield Figure(f"{name}, {effort.usual} members", ms, "ms", f"with {effort.small}", few[name], **limits)
 
 
 def main(rounds: int, sizes: Sequence[int]) -> None:
     results = []
-    for action in (*WEEKLY, *OCCASIONAL):
+    for action in (search_desk, *WEEKLY, *OCCASIONAL):
         time_in_copy(action, sizes[0])  # This loads the code.
         medians = []
         for size in sizes:
             timed = [time_in_copy(action, size) for _round in range(rounds)]
             medians.append({name: median(one[name] for one in timed) for name in timed[0]})
-        results.append([action in WEEKLY, *medians])
+        results.append([MOST_MS.get(action), *medians])
     json.dump(results, sys.stdout)
 
 
@@ -79,6 +85,40 @@ def keep_prospects(stopwatch: Stopwatch) -> None:
     with stopwatch.timing("the list of prospects"):
         page = desk.get(reverse("admin:applications_prospect_changelist"))
     assert "Šešupės staklės" in page.text
+
+
+def search_desk(stopwatch: Stopwatch) -> None:
+    """Search a desk that has ten notes for every three members, and a task and twenty emails for each."""
+    from cluster_portal.desk.models import Note, Task
+    from cluster_portal.mail.models import OutgoingMail
+    from members.models import Member
+    from tests.support.fees import factories as fees
+
+    create_owners()
+    fees.fee_settings()
+    coordinator = new_coordinator()
+    members = list(Member.objects.all())
+    notes = []
+    for number, member in enumerate(islice(cycle(members), len(members) * 10 // 3)):
+        text = f"Jonas Petraitis, tel. +370 612 {number:05}, klausė dėl nario mokesčio. {member.summary_lt}"
+        notes.append(Note(record=member, text=text, author=coordinator))
+    Note.objects.bulk_create(notes)
+    today = timezone.localdate()
+    Task.objects.bulk_create(
+        Task(record=one, text="Paskambinti", due_on=today, assignee=coordinator) for one in members
+    )
+    invitation = {"subject": "Kvietimas į renginį „Pramonės skaitmeninimas“", "due_at": timezone.now()}
+    OutgoingMail.objects.bulk_create(
+        OutgoingMail(key=f"{member.pk}:{number}", to=f"{member.slug}@example.org", status="discarded", **invitation)
+        for member, number in product(members, range(20))
+    )
+    with connection.cursor() as cursor:
+        cursor.execute("ANALYZE")
+    desk = client_of(coordinator)
+    for words in SEARCHES:
+        with stopwatch.timing(f"the desk's search for “{words}”"):
+            page = desk.get(reverse("admin:search"), {"q": words})
+        assert "row whole" in page.text
 
 
 def invite_group(stopwatch: Stopwatch) -> None:
@@ -121,6 +161,7 @@ def import_again(stopwatch: Stopwatch) -> None:
 
 WEEKLY = (keep_prospects, invite_group)
 OCCASIONAL = (import_again, send_notices, ask_for_figures)
+MOST_MS = {search_desk: SEARCH_MS} | dict.fromkeys(WEEKLY, WEEKLY_MS)
 
 if __name__ == "__main__":
     django.setup()

@@ -128,10 +128,10 @@ def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
 
 def test_the_coordinators_recurring_work_is_timed(portal):
     stopwatch = actions.Stopwatch()
-    for action in growth.WEEKLY:
+    for action in growth.MOST_MS:
         action(stopwatch)
     growth.import_again(stopwatch)
-    assert len(stopwatch.times) == 7
+    assert len(stopwatch.times) == 11
 
 
 def test_only_a_guarded_time_is_behind_when_it_is_slower_than_in_the_previous_release():

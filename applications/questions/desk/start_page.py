@@ -2,7 +2,7 @@
 
 from datetime import datetime, timedelta
 
-from django.db.models import Exists, F, Func, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models import Exists, F, Func, OuterRef, QuerySet, Subquery, TextField, Value
 from django.db.models.functions import Cast
 from django.db.models.lookups import LessThan
 from django.utils import timezone
@@ -16,7 +16,7 @@ from applications.questions.desk.listing import TURNOUT
 from applications.questions.turnout import NOTICE_PERIOD, questions_ending_soon
 from applications.questions.wording import describe_outcome
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import NewEntry
@@ -68,10 +68,7 @@ def _describe_result(row: Row) -> str:
 
 def _search_questions(term: str) -> QuerySet[Question]:
     decisions = Func("decisions", Value("$[*].text"), function="jsonb_path_query_array", output_field=TextField())
-    questions = Question.objects.annotate(
-        words=normalised_text_expression("title", "text", Cast(decisions, TextField()))
-    )
-    return questions.filter(Q(words__contains=normalised_text_expression(Value(term))))
+    return Question.objects.filter(search_filter(term, "title", "text", Cast(decisions, TextField())))
 
 
 WAITING = [

@@ -15,9 +15,11 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.templatetags.lucide import lucide
+from cluster_portal.desk.headings import add_heading_anchors
 from cluster_portal.desk.navigation import Link, parent_page_link
 
 register = template.Library()
+register.filter(add_heading_anchors)
 STATUS_ICONS = {"good": "check", "neutral": "circle", "decide": "circle-alert", "late": "triangle-alert"}
 
 

@@ -13,6 +13,7 @@ from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, join_with_dots
@@ -23,7 +24,7 @@ from members.fees.collectable import fees_with_old_account, notices_with_old_acc
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
-from members.models import Fee, FeeClassEvent, FeeSettings, FeeSettingsEvent, Member, PaymentNotice
+from members.models import Billing, Fee, FeeClassEvent, FeeSettings, FeeSettingsEvent, Member, PaymentNotice
 from members.models.fees import NOT_SENT, NOTICE_PREFIX, overdue_filter
 
 FEE_PAGE = "admin:members_fee_overview"
@@ -195,6 +196,11 @@ def search_notices(text: str) -> QuerySet[PaymentNotice]:
     return PaymentNotice.objects.filter(year=number[1], sequence=number[2], fee__in=Fee.objects.all())
 
 
+def _search_billing_emails(text: str) -> QuerySet[Billing]:
+    shown = Billing.objects.filter(Exists(FeeSettings.objects.all()), member__in=Member.objects.unmerged())
+    return shown.filter(search_filter(text, "email"))
+
+
 SEARCHED = [
     Source(
         name="payment-notices",
@@ -216,6 +222,19 @@ SEARCHED = [
         label="member__name",
         describe=lambda row: row.details["number"],
         details={"number": "invoice_number"},
+        icon="euro",
+    ),
+    Source(
+        name="billing-emails",
+        title=_("Billing details"),
+        records=_search_billing_emails,
+        page="admin:fees-billing",
+        area=DeskArea.FEES,
+        key="member",
+        label="member__name",
+        moment="member__created_at",
+        describe=lambda row: row.details["email"],
+        details={"email": "email"},
         icon="euro",
     ),
 ]

@@ -2,7 +2,7 @@
 
 from datetime import datetime, time, timedelta
 
-from django.db.models import BooleanField, Exists, ExpressionWrapper, OuterRef, Q, QuerySet, Value
+from django.db.models import BooleanField, Exists, ExpressionWrapper, OuterRef, Q, QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.formats import date_format
@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
-from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Row, Source, join_with_dots
@@ -60,13 +60,6 @@ def just_ended_events() -> QuerySet[Post]:
     """Return the events that ended in the two weeks before today, except those whose attendance is still unticked."""
     today = _midnight()
     return _published_uncancelled_events().filter(~IS_UNTICKED, ends_at__range=(today - TIME_TO_FOLLOW_UP, today))
-
-
-def search_registrations(query: str) -> QuerySet:
-    registrations = Registration.objects.alias(bare_name=normalised_text_expression("name"))
-    return registrations.filter(
-        Q(bare_name__contains=normalised_text_expression(Value(query))) | Q(email__icontains=query)
-    )
 
 
 def _format_event_start(row: Row) -> str:
@@ -183,7 +176,7 @@ SEARCHED = [
     Source(
         name="registrations",
         title=_("Registrations for events"),
-        records=search_registrations,
+        records=lambda text: Registration.objects.filter(search_filter(text, "name", "email")),
         page="admin:news_registration_change",
         describe=lambda row: join_with_dots(row.details["event"], row.details["email"]),
         details={"event": BilingualF("post__title"), "email": "email"},
