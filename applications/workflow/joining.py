@@ -33,7 +33,7 @@ from cluster_portal.base.money import euros
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea
-from members.models import Area, User
+from members.models import User
 from members.staff_tasks import add_task
 
 SUMMARY = _("Describe the organisation in one or two sentences.")
@@ -46,7 +46,6 @@ PROMPTS = {
     "municipality": _("Choose the municipality."),
     "summary_lt": SUMMARY,
     "summary_en": SUMMARY,
-    "areas": _("Choose at least one interest in the cluster."),
     "motivation": _("Explain why you want to join."),
     "contact_name": _("Enter the name of the contact person."),
     "contact_email": _("Enter the email address of the contact person, for example, vardas@example.org."),
@@ -75,8 +74,6 @@ def missing_field_errors(application: Application, own_answers: list[OwnAnswer] 
     The result is empty if the application can be submitted.
     """
     values = {name: getattr(application, name) for name in PROMPTS}
-    # A cluster may have no interests to choose from.
-    values["areas"] = application.areas.exists() or not Area.objects.exists()
     # A summary in one language is enough, so only the language that the applicant writes in is checked.
     del values["summary_lt"], values["summary_en"]
     values[f"summary_{application.described_in}"] = application.summary

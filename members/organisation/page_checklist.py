@@ -5,7 +5,7 @@ from typing import NamedTuple
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from members.models import Area, Member, RecordChange
+from members.models import Member, RecordChange
 
 
 class ChecklistItem(NamedTuple):
@@ -65,7 +65,6 @@ def build_checklist(member: Member, waiting: RecordChange | None) -> list[Checkl
             advice=_("Add an English description."),
             url="#id_description_en",
         ),
-        *_interest_items(member),
         ChecklistItem(
             is_present=bool(member.email or member.phone),
             advice=_("Add an email address or phone number: others write or call you."),
@@ -82,11 +81,3 @@ def build_checklist(member: Member, waiting: RecordChange | None) -> list[Checkl
             url=f"{record_url}#id_municipality",
         ),
     ]
-
-
-def _interest_items(member: Member) -> list[ChecklistItem]:
-    """Return the item about the member's interests, or nothing if the cluster has none to choose from."""
-    has_chosen = member.areas.exists()
-    if not has_chosen and not Area.objects.exists():
-        return []
-    return [ChecklistItem(is_present=has_chosen, advice=_("Choose your interests in the cluster."), url="#id_areas_0")]

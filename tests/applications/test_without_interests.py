@@ -1,4 +1,4 @@
-"""A test of the way from an application to its admission in a cluster without interests and vocabulary."""
+"""Tests of applying without interests, whether the cluster has none or the applicant chooses none."""
 
 import re
 
@@ -39,3 +39,12 @@ def test_an_applicant_is_admitted_without_a_word_about_interests(client, applica
     assert application.member.offers == ["duona"]
     visit(applicant, application.member.get_absolute_url())
     assert [mail.subject for mail in OutgoingMail.objects.all() if MENTION.search(mail.text)] == []
+
+
+def test_an_applicant_need_not_join_the_clusters_only_working_group(client, applicant):
+    Area.objects.exclude(pk__in=Area.objects.all()[:1]).delete()
+    draft = factories.application(applicant)
+    client.force_login(applicant)
+    saved = client.post(section_url(draft, "activity"), {"summary_lt": "Kepame duoną.", "motivation": "Norime."})
+    assert saved.status_code == 302
+    assert not joining.submit(draft, applicant).areas.exists()

@@ -83,7 +83,7 @@ def test_optional_questions_come_last_with_examples_and_are_folded_until_they_ar
 
 
 def test_a_hint_and_an_error_stand_between_the_label_and_the_field(client, draft):
-    page = client.post(f"/prasymai/{draft.pk}/activity/", {"summary_lt": "", "motivation": ""}).text
+    page = client.post(f"/prasymai/{draft.pk}/activity/", {"summary_lt": "", "areas": "0"}).text
     for label, name in [('for="id_summary_lt"', "summary_lt"), ("<legend", "areas")]:
         marks = [label, f'id="id_{name}_helptext"', f'id="id_{name}_error"', f'name="{name}"']
         assert sorted(marks, key=page.index) == marks

@@ -188,10 +188,9 @@ def test_a_decision_that_the_applicant_knows_stands(standing, applicant, coordin
 
 def test_an_incomplete_draft_is_refused_and_says_what_is_missing(applicant):
     draft = factories.application(applicant, motivation="", consented_at=None)
-    draft.areas.clear()
     with pytest.raises(Incomplete) as refusal:
         joining.submit(draft, applicant)
-    assert list(refusal.value.missing) == ["areas", "motivation", "consent"]
+    assert list(refusal.value.missing) == ["motivation", "consent"]
 
 
 def test_somebody_else_cannot_submit_or_withdraw(applicant):

@@ -370,7 +370,6 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
         "#id_summary_en",
         "#id_description_lt",
         "#id_description_en",
-        "#id_areas_0",
         "#id_email",
         f"{RECORD}#id_municipality",
     ]

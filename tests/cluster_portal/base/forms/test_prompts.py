@@ -47,7 +47,6 @@ PAGES = [
         "applications:section activity",
         {"motivation": "", "summary_lt": ""},
         {
-            "areas": ("Pasirinkite bent vieną interesų sritį.", "Choose at least one interest in the cluster."),
             "summary_lt": (
                 "Vienu ar dviem sakiniais aprašykite organizaciją.",
                 "Describe the organisation in one or two sentences.",
