@@ -5,7 +5,7 @@ They compare fingerprints of the values and not a version number, so two people 
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from copy import copy
 from hashlib import sha256
 from typing import Any, ClassVar
@@ -271,6 +271,12 @@ def copy_data_with_value(data: Mapping[str, Any], name: str, value: object) -> M
         copied.setlist(name, value if isinstance(value, list) else [value])
         return copied
     return {**data, name: value}
+
+
+def merge_ticks(stored: Iterable[object], shown: Iterable[object], sent: Iterable[object]) -> list[str]:
+    """Return the `stored` ticks of a list of checkboxes, with the changes that a user made from `shown` to `sent`."""
+    current, before, after = (set(map(str, ticks)) for ticks in (stored, shown, sent))
+    return sorted((current | (after - before)) - (before - after))
 
 
 def writable_model_fields(record: Model | type[Model]) -> list[Field]:

@@ -1,12 +1,14 @@
 """Tests of adding, renaming, reordering and deleting areas of activity at the desk."""
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from lxml import html
 
 from cluster_portal.base.forms.changes import format_field_value
 from cluster_portal.base.required import require_not_none
-from members.models import Area, AreaEvent, Member
+from members.models import Area, AreaEvent, Member, MemberAreaEvent, Representative
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.processes import after
@@ -27,8 +29,7 @@ def delete(area: Area) -> str:
 
 def record(desk, area: Area, **changes) -> dict:
     """Return the POST data of the area's admin form, with `changes` applied."""
-    form = desk.get(change(area)).context["adminform"].form
-    return {name: form[name].value() or "" for name in form.fields} | changes
+    return filled_in(desk.get(change(area)), "name_lt") | changes
 
 
 def test_a_new_area_gets_an_address_comes_last_and_is_a_choice_at_once(desk, coordinator, applicant):
@@ -164,3 +165,104 @@ def test_areas_are_the_coordinators(client, applicant):
     client.force_login(applicant)
     area = require_not_none(Area.objects.first())
     assert [client.get(path).status_code for path in (LIST, ADD, change(area), delete(area))] == [403] * 4
+
+
+# The list of members with ticks
+
+
+@pytest.fixture
+def area(db) -> Area:
+    return require_not_none(Area.objects.first())
+
+
+def ticks(page, name: str = "members") -> list[int]:
+    return [int(pk) for pk in html.fromstring(page.text).xpath(f"//input[@name='{name}'][@checked]/@value")]
+
+
+def names_in(area: Area) -> list[str]:
+    return [member.name for member in area.members.all()]
+
+
+def test_a_new_group_is_filled_from_the_active_members_in_lithuanian_order(desk):
+    members = [factories.member(name) for name in ("Žara", "Čia", "UAB Zeta", "Cukrus")]
+    factories.member("Buvęs", status="former")
+    page = desk.get(ADD)
+    labels = html.fromstring(page.text).xpath("//label[input[@name='members']]")
+    assert [label.text_content().strip() for label in labels] == ["Cukrus", "Čia", "UAB Zeta", "Žara"]
+    desk.post(ADD, filled_in(page, "name_lt") | NEW | {"members": [member.pk for member in members[:2]]})
+    assert names_in(Area.objects.get(name_en=NEW["name_en"])) == ["Čia", "Žara"]
+
+
+def test_only_the_ticks_that_she_changed_are_saved(desk, area):
+    added, removed, joins, leaves, ends = (factories.member(name) for name in ("A", "B", "C", "D", "E"))
+    area.members.set([removed, leaves, ends, factories.member("F", status="suspended")])
+    opened = record(desk, area)
+    joins.areas.add(area)
+    leaves.areas.remove(area)
+    Member.objects.filter(pk=ends.pk).update(status="former")
+    desk.post(change(area), opened | {"members": [added.pk, leaves.pk, ends.pk]})
+    assert names_in(area) == ["A", "C", "E", "F"]
+
+
+def test_a_refused_form_keeps_her_ticks_and_those_of_the_meantime(desk, area):
+    added, ends, joins = (factories.member(name) for name in ("A", "B", "C"))
+    opened = record(desk, area)
+    joins.areas.add(area)
+    Member.objects.filter(pk=ends.pk).update(status="former")
+    refused = desk.post(change(area), opened | {"members": [added.pk, ends.pk]})
+    assert "nebėra aktyvus" in refused.text
+    assert ticks(refused) == [added.pk, joins.pk]
+    desk.post(change(area), filled_in(refused, "name_lt") | {"members": ticks(refused)})
+    assert names_in(area) == ["A", "C"]
+
+
+def test_a_tick_changes_the_member_as_its_own_form_does(desk, coordinator, area):
+    added, stays = factories.member("Alfa"), factories.member("Beta")
+    area.members.add(stays)
+    desk.post(change(area), record(desk, area, members=[added.pk, stays.pk]))
+    assert MemberAreaEvent.objects.get(member=added).pgh_context.metadata["user"] == coordinator.pk
+    assert list(Member.objects.filter(updated_at__gt=stays.updated_at)) == [added]
+    assert "Alfa" in desk.get("/nariai/", {"q": area.name_lt}).text
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_ticks_wait_for_a_member_that_is_being_changed(coordinator, client, area):
+    client.force_login(coordinator)
+    member = factories.member("Alfa")
+    typed = record(client, area, members=[member.pk])
+    answer = after(lambda: Member.objects.update(status="former"), lambda: client.post(change(area), typed))
+    assert "nebėra aktyvus" in answer.text
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_members_open_form_with_other_ticks_does_not_undo_hers(client):
+    stays, removed, added, own = Area.objects.all()[:4]
+    member = factories.member("Alfa")
+    member.areas.set([stays, removed])
+    client.force_login(Representative.objects.create(member=member, user=factories.person(), role="owner").user)
+    address = reverse("edit-organisation", args=[member.slug])
+    opened = filled_in(client.get(address), "founded")
+    added.members.add(member)
+    removed.members.remove(member)
+    warned = client.post(address, opened | {"areas": [stays.pk, removed.pk, own.pk]})
+    client.post(address, filled_in(warned, "founded") | {"areas": ticks(warned, "areas")})
+    assert list(member.areas.all()) == [stays, added, own]
+
+
+def test_the_ticks_take_as_many_queries_for_many_members_as_for_one(desk, area):
+    def count_queries(new_members: int) -> int:
+        for _number in range(new_members):
+            factories.member()
+        everybody = list(Member.objects.values_list("pk", flat=True))
+        with CaptureQueriesContext(connection) as queries:
+            desk.post(change(area), record(desk, area, members=everybody))
+        assert area.members.count() == len(everybody)
+        return len(queries)
+
+    count_queries(1)
+    assert count_queries(1) == count_queries(10)
+
+
+def test_the_settings_name_working_groups_in_a_cluster_without_any(desk):
+    Area.objects.all().delete()
+    assert "darbo grupės" in desk.get(reverse("admin:settings")).text
