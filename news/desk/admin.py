@@ -23,9 +23,10 @@ from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.overviews import AdminWithOverview
+from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Step
 from news.desk.filters import StateFilter, is_search_filter_or_action
-from news.desk.form_page import build_fieldsets, build_offers_field, kind_in_form
+from news.desk.form_page import add_link_to_members, build_fieldsets, build_offers_field, kind_in_form
 from news.desk.forms import PostForm
 from news.desk.mailings import mailings_to_respondents
 from news.desk.overview import post_overview
@@ -187,7 +188,10 @@ class PostAdmin(AdminWithOverview[Post]):
 
         The form of a new post keeps its kind in its URL.
         """
-        kind = context["adminform"].form.kind
+        form = context["adminform"].form
+        kind = form.kind
+        if "invited_area" in form.fields and works_on(request.user, DeskArea.MEMBERS):
+            add_link_to_members(form["invited_area"])
         if obj:
             # The post is loaded again, because an invalid form has written its values into `obj`.
             stored = Post.objects.get(pk=obj.pk)

@@ -40,7 +40,7 @@ def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         waiting_count=Count("registrations", filter=is_waiting),
         attended_count=ATTENDANCE,
     )
-    events = cast(PostQuerySet, counted).agenda()
+    events = cast(PostQuerySet, counted).agenda().prefetch_related("invited_area")
     announced = events.exclude(IS_DRAFT)
     now = timezone.now()
     current = {_("Upcoming events"): announced.filter(ends_at__gt=now), _("Drafts"): events.filter(IS_DRAFT)}

@@ -15,7 +15,12 @@ from cluster_portal.base.required import require_not_none
 from members.models import Area, User
 from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
-from news.events.desk.after_edit import clear_arrivals_if_postponed, notify_of_change, warn_of_remaining_guests
+from news.events.desk.after_edit import (
+    clear_arrivals_if_postponed,
+    lead_to_inviting,
+    notify_of_change,
+    warn_of_remaining_guests,
+)
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing, describe_working_group
@@ -25,6 +30,7 @@ from news.events.outsiders import addresses_of_outsiders
 from news.kinds import PostKind
 from news.mail import audiences
 from news.mail.emails import cancel_unsent_outside_group
+from news.mail.inviting import has_uninvited_new_group
 from news.models import Post
 from news.respondents import Respondent
 
@@ -106,6 +112,8 @@ class EventKind(PostKind):
         if has_changed:
             clear_arrivals_if_postponed(request, post)
             notify_of_change(request, post, before)
+        if post.invited_area_id != before.invited_area_id and has_uninvited_new_group(post):
+            lead_to_inviting(request, post)
 
     # The rest of the desk
 

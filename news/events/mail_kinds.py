@@ -68,6 +68,13 @@ OWN_PAGE = main_link_placeholder(_("link: to register or cancel"), LINK)
 TERMS = text_placeholder(
     "terms", _("who may register, how many and until when"), _("Register by 10 May 2027."), "post.terms"
 )
+GROUP = Placeholder(
+    "group",
+    _("a line that names the working group, if there is one; it comes last unless you place it"),
+    _("Working group: Export"),
+    lambda context: context["post"].group_line,
+    is_added_if_missing=True,
+)
 OF_REGISTERED = (
     OWN_PAGE,
     Placeholder(
@@ -91,6 +98,7 @@ KINDS = [
     _define_mail_kind(
         "invitation",
         _("Event: the invitation"),
+        GROUP,
         WHOLE_TEXT,
         TERMS,
         OWN_PAGE,

@@ -274,7 +274,7 @@ def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registr
     concerned = []
     if not (post.cancelled_at or post.is_over):
         differences = emails.describe_event_changes(before, post)
-        if differences or before.terms != post.terms:
+        if differences or before.terms != post.terms or before.invited_area_id != post.invited_area_id:
             requeue_unsent_invitations(post)
         else:
             requeue_invitations_if_edited(post, before)

@@ -155,6 +155,13 @@ class EventDetails(models.Model):
         return place
 
     @property
+    def group_line(self) -> str:
+        """Return the line that names the working group, or an empty string for an event of all members."""
+        if self.invited_area is None:
+            return ""
+        return gettext("Working group: %(area)s") % {"area": self.invited_area}
+
+    @property
     def terms(self) -> str:
         """Return sentences on who may register, how many and until when, or an empty string if nothing is limited."""
         sentences = []

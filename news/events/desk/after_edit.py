@@ -2,7 +2,9 @@
 
 from django.contrib import messages
 from django.http import HttpRequest
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html
 from django.utils.translation import gettext
 
 from news.events import registering
@@ -40,3 +42,9 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
     if post.is_ahead and guests:
         message = gettext("These guests stay registered, and are still emailed about the event: %(names)s.")
         messages.warning(request, message % {"names": ", ".join(map(str, guests))})
+
+
+def lead_to_inviting(request: HttpRequest, post: Post) -> None:
+    message = gettext("The event is now for other members, and not all of them have been invited.")
+    url = reverse("admin:news_post_invite", args=[post.pk])
+    messages.warning(request, format_html('{} <a href="{}">{}</a>', message, url, gettext("Send the invitation")))

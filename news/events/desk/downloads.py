@@ -34,7 +34,7 @@ def _render_sheet(post: Post, columns: list[str], rows: list[list[str]], caveat:
     """Return a PDF that has these two columns between each line's number and the room for a signature."""
     facts = [post.when, post.where]
     if post.invited_area:
-        facts.append(gettext("Working group: %(area)s") % {"area": post.invited_area})
+        facts.append(post.group_line)
     if caveat:
         facts.append(caveat)
     texts = {

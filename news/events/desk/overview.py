@@ -15,7 +15,7 @@ from news.events.desk import door, meeting
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.steps import AddAttendee
 from news.events.status_labels import StatusLabel, event_state_label
-from news.mail.inviting import InvitationsSent, summarise_sent_invitations
+from news.mail.inviting import InvitationsSent, has_uninvited_new_group, summarise_sent_invitations
 from news.models import Post, Registration
 
 
@@ -27,6 +27,8 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
     invited = summarise_sent_invitations(post)
     invite = invite_action(post, invited)
     main = _main_action(post, counts, invited, invite)
+    if invite and has_uninvited_new_group(post):
+        main = invite = Action(gettext("Send the invitation"), invite.url, invite.icon)
     has_list = not post.is_hidden or post.registrations.exists()
     values: dict[str, object] = {
         "tab": _active_tab_name(request.GET.get("tab", ""), has_list),

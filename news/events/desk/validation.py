@@ -59,8 +59,8 @@ def why_nobody_is_invited(area: Area | None) -> str:
     if area is None or Member.objects.public().filter(areas=area).exists():
         return ""
     message = _(
-        "No active member has the interest “%(area)s”, so nobody would be invited. Tick it in the members’ details,"
-        " or choose another working group."
+        "No active member has the interest “%(area)s”, so nobody would be invited. Tick its members on the"
+        " interest’s page, or choose another working group."
     )
     return message % {"area": area}
 

@@ -6,9 +6,10 @@ from io import BytesIO
 import pytest
 from django.db import connection
 from django.utils import timezone
+from lxml import html
 from pypdf import PdfReader
 
-from cluster_portal.mail.models import OutgoingMail, Subscription
+from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
 from members.models import Area, Member
 from members.people.corrected_addresses import AddressCorrection
 from news.events import reports
@@ -224,3 +225,77 @@ def test_a_past_meeting_keeps_the_group_that_it_had_when_it_was_published_for_it
     coming = factories.event("kitas", invited_area=group)
     group.members.remove(stays)
     assert meeting.counted_member_pks(coming) == {joins.pk}
+
+
+def links_to_groups(page) -> list[str]:
+    """Return the links to the interests that open in a new tab, and so leave the event's form as it is."""
+    return html.fromstring(page.text).xpath("//a[starts-with(@href, '/admin/members/area/')][@target='_blank']/@href")
+
+
+def test_the_form_leads_to_the_groups_ticks(desk, group):
+    assert links_to_groups(desk.get(ADD)) == ["/admin/members/area/"]
+    chosen = desk.get(f"{ADD}&invited_area={group.pk}")
+    assert links_to_groups(chosen) == [f"/admin/members/area/{group.pk}/change/#id_members"]
+    assert links_to_groups(desk.post(ADD, {"invited_area": "x"})) == ["/admin/members/area/"]
+    Area.objects.all().delete()
+    assert links_to_groups(desk.get(ADD)) == ["/admin/members/area/add/"]
+    assert links_to_groups(desk.get("/admin/news/post/add/")) == []
+
+
+def test_a_colleague_who_may_not_open_the_ticks_gets_no_link(client):
+    client.force_login(factories.person(is_staff=True, desk_areas=["news"]))
+    assert links_to_groups(client.get(ADD)) == []
+    Area.objects.all().delete()
+    assert links_to_groups(client.get(ADD)) == []
+
+
+def test_the_meetings_page_and_the_desks_list_name_the_group(desk, group):
+    event = factories.event(invited_area=group)
+    factories.event("visiems")
+    for address in (event.get_absolute_url(), "/admin/news/post/events/"):
+        assert desk.get(address).text.count("Darbo grupė: Robotika") == 1
+
+
+@pytest.mark.parametrize("saved_text", ["", "Ateikite: {link}", "{group}\n\nAteikite: {link}"])
+def test_the_invitation_names_the_group_once_whatever_its_wording(desk, group, saved_text):
+    if saved_text:
+        Wording.objects.create(template="news/emails/invitation", language="lt", subject="{title}", text=saved_text)
+    of_group = factories.event("grupe", status="draft", invited_area=group)
+    of_all = factories.event("visi", status="draft")
+    publish(desk, of_group, of_all)
+    mails = OutgoingMail.objects.filter(to="alfa@example.org")
+    assert mails.get(series=of_group.topic).text.count("Darbo grupė: Robotika") == 1
+    assert "Darbo grupė" not in mails.get(series=of_all.topic).text
+
+
+def test_a_waiting_invitation_does_not_name_the_former_group(desk, group):
+    event = factories.event(status="draft", invited_area=group)
+    publish(desk, event)
+    edit(desk, event, invited_area="")
+    waiting = OutgoingMail.objects.get(series=event.topic, to="alfa@example.org", status="queued")
+    assert "Robotika" not in waiting.text
+
+
+@pytest.mark.parametrize("is_for_all", [False, True])
+def test_changing_the_group_after_the_invitations_leads_to_inviting_the_others(desk, group, members, is_for_all):
+    other = Area.objects.create(slug="kita", name_lt="Kita", name_en="Other")
+    other.members.set([members["Beta"], members["Gama"]])
+    event = factories.event(status="draft", invited_area=group)
+    publish(desk, event)
+    OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
+    saved = edit(desk, event, invited_area="" if is_for_all else other.pk)
+    [address] = html.fromstring(saved.text).xpath("//div[@class='messages']//a/@href")
+    assert saved.context["main_action"].url == address
+    invited = desk.post(address, filled_in(desk.get(address), "seen"), follow=True)
+    assert emailed(event) == ["alfa", "beta", "gama"]
+    assert invited.context["main_action"] is None
+
+
+@pytest.mark.parametrize("status", ["draft", "published"])
+def test_a_change_that_leaves_nobody_to_invite_leads_nowhere(desk, group, status):
+    event = factories.event(status="draft")
+    if status == "published":
+        publish(desk, event)
+    saved = edit(desk, event, invited_area=group.pk)
+    assert html.fromstring(saved.text).xpath("//div[@class='messages']//a") == []
+    assert saved.context["main_action"] is None
