@@ -10,15 +10,16 @@ from django.contrib import admin, messages
 from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import ValidationError
 from django.db import models
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import require_not_none
-from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
+from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, parse_pk
 from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, works_on
@@ -28,6 +29,12 @@ def record_page_url(record: models.Model | None) -> str:
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).url
+
+
+def _redirect_to_timeline(record: models.Model | None) -> HttpResponse:
+    if record is None:
+        return redirect("admin:index")
+    return redirect(f"{record_page_url(record)}#timeline")
 
 
 def _admins_that_take_notes() -> list[DeskAdmin]:
@@ -54,11 +61,17 @@ def record_name_expression() -> models.Case:
 
 
 def _record_from_reference(request: HttpRequest, about: str) -> models.Model | None:
-    """Return the record that `about` names as "<content type ID>-<pk>", or None if the user can open no such record."""
+    """Return the record that `about` names as "<content type ID>-<pk>", or None if the user can open no such record.
+
+    A POST locks the record, so that it is not deleted, and its notes are not moved, before the new one is saved.
+    """
     content_type_id, _dash, pk = about.partition("-")
     for content_type in permitted_content_types(request.user):
         if str(content_type.pk) == content_type_id:
-            return desk_admin_for(require_not_none(content_type.model_class())).get_object(request, pk)
+            model = require_not_none(content_type.model_class())
+            if request.method == "POST":
+                lock_for_share(model._base_manager.filter(pk=parse_pk(model, pk)))
+            return desk_admin_for(model).get_object(request, pk)
     return None
 
 
@@ -161,11 +174,18 @@ class AboutAdmin(DeskAdmin):
 
     def response_add(self, request: HttpRequest, obj: Any, post_url_continue: str | None = None) -> HttpResponse:
         messages.success(request, gettext("Saved."))
-        if obj.record is None:
-            return redirect("admin:index")
-        return redirect(f"{record_page_url(obj.record)}#timeline")
+        return _redirect_to_timeline(obj.record)
 
     response_change = response_add
+
+    def delete_view(self, request: HttpRequest, object_id: str, extra_context: object = None) -> HttpResponse:
+        """Return to the record's page, which `response_delete` can no longer find out."""
+        self.lock_on_post(request, object_id)
+        obj = self.get_object(request, object_id)
+        response = super().delete_view(request, object_id, extra_context)
+        if obj and isinstance(response, HttpResponseRedirect):
+            return _redirect_to_timeline(obj.record)
+        return response
 
     def response_delete(self, request: HttpRequest, obj_display: str, obj_id: Any) -> HttpResponse:
         messages.success(request, gettext("Removed."))

@@ -82,7 +82,8 @@ def test_notes_and_tasks_are_opened_corrected_and_removed(client, coordinator, i
         assert not member or f'href="{reverse("admin:members_member_overview", args=[member.pk])}"' in shown
         removal = address.replace("change", "delete")
         assert "pašalinta visam laikui" in client.get(removal).content.decode()
-        client.post(removal, {"post": "yes"})
+        back = client.post(removal, {"post": "yes"}).url
+        assert back == (f"/admin/members/member/{member.pk}/#timeline" if member else "/admin/")
         assert not type(record).objects.exists()
 
 
