@@ -20,6 +20,7 @@ from applications.desk.steps.meetings import AddMinutes, RecordMeeting
 from applications.desk.steps.questions import RemoveRecordedFiles
 from applications.models import Application, Meeting, Status
 from applications.models.application import ApplicationQuerySet
+from applications.prospects.forms import HAS_JOINED, move_view
 from applications.submitted_copy import revision_pdf_response
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.admin import parse_pk, submitted_data
@@ -101,6 +102,9 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         """Forbid editing applications in the admin's form. They change through workflow actions."""
         return False
 
+    def why_takes_no_notes(self, record: Application) -> str:
+        return str(HAS_JOINED) if record.member_id else ""
+
     def get_urls(self) -> list[URLPattern]:
         urls = [
             self.page("open/", self.open_list_view, "open"),
@@ -109,6 +113,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
             self.page("<int:pk>/pdf/", self.pdf_view, "pdf"),
             self.page("<int:pk>/minutes/", partial(self.step_view, step=AddMinutes), "minutes"),
             self.page("<int:pk>/remove_files/", partial(self.step_view, step=RemoveRecordedFiles), "remove_files"),
+            self.page("<int:pk>/move/", partial(move_view, self), "move"),
         ]
         for verb_name, step in STEPS.items():
             urls.append(self.page(f"<int:pk>/{verb_name}/", partial(self.step_view, step=step), verb_name))

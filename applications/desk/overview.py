@@ -17,6 +17,7 @@ from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
 from applications.permissions import BEFORE_MEETING
 from applications.prospects.linking import propose_prospects
+from applications.prospects.moving import propose_members
 from applications.shown_answers import Answer, present_answers
 from applications.terms import Progress, describe_stages
 from applications.workflow import balloting
@@ -58,6 +59,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         **_answer_cards(application),
         "clarifications": answered_questions(application),
         "prospects": [*prospects, *propose_prospects(application)],
+        "proposed_members": propose_members(application, request.user),
         "timeline": Timeline(request, application, history, also_about=prospects),
         **emails_card_context(application.topic),
     }

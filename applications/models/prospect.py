@@ -12,6 +12,11 @@ from applications.models.application import Application, Status
 from cluster_portal.base.phones import PhoneField
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.desk.models import Note, Task
+from members.models import Member
+
+JOINED = models.Q(application__status=Status.ADMITTED) | (
+    models.Q(member__isnull=False) & ~models.Q(member__status=Member.Status.MISTAKE)
+)
 
 
 class ProspectQuerySet(models.QuerySet["Prospect"]):
@@ -19,8 +24,8 @@ class ProspectQuerySet(models.QuerySet["Prospect"]):
         return self.exclude(application__in=Application.objects.open())
 
     def linkable(self) -> Self:
-        """Return the prospects that have no application, or only one that ended without an admission."""
-        return self.without_open_application().exclude(application__status=Status.ADMITTED)
+        """Return the prospects that have not joined, and have no application or only one that has ended."""
+        return self.without_open_application().exclude(JOINED)
 
 
 class Prospect(models.Model):
@@ -39,6 +44,10 @@ class Prospect(models.Model):
     application = models.ForeignKey(
         Application, models.SET_NULL, null=True, editable=False, related_name="prospects", verbose_name=_("application")
     )
+    # The coordinator confirmed this member. A prospect that joined through its application has none.
+    member = models.ForeignKey(
+        Member, models.SET_NULL, null=True, editable=False, related_name="prospects", verbose_name=_("member")
+    )
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
     notes = GenericRelation(Note)
@@ -56,5 +65,19 @@ class Prospect(models.Model):
         return self.name
 
     @property
+    def joined_member(self) -> Member | None:
+        if self.member and self.member.status != Member.Status.MISTAKE:
+            return self.member
+        return self.application.member if self.application else None
+
+    @property
     def has_joined(self) -> bool:
-        return self.application is not None and self.application.status == Status.ADMITTED
+        return self.joined_member is not None
+
+    @property
+    def is_linkable(self) -> bool:
+        return not self.has_joined and not (self.application and self.application.is_open)
+
+    @property
+    def was_rejected(self) -> bool:
+        return self.is_linkable and self.application is not None and self.application.status == Status.REJECTED

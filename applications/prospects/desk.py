@@ -9,16 +9,19 @@ from django.contrib.admin.models import LogEntry
 from django.db.models import Prefetch, Q, QuerySet, Value
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.template.loader import render_to_string
 from django.urls import URLPattern
 from django.utils import translation
 from django.utils.text import capfirst
 from django.utils.translation import gettext, gettext_noop, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Prospect, Status
-from applications.prospects.forms import HAS_JOINED, LinkToApplication, ProspectForm
+from applications.models import Application, Prospect
+from applications.models.prospect import JOINED
+from applications.prospects.forms import HAS_JOINED, LinkToApplication, ProspectForm, move_view
 from applications.prospects.invitations import prepare_invitations
 from applications.prospects.linking import link_new_prospect
+from applications.prospects.moving import flag_possible_members, propose_members
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.search import normalised_text_expression
@@ -34,11 +37,11 @@ from cluster_portal.desk.timeline import Entry, Timeline
 from members.desk.contacts import Contact
 from news.models import Registration
 
-OPEN = Q(application=None, has_declined=False)
-JOINED = Q(application__status=Status.ADMITTED)
+APPLIED = Q(application__in=Application.objects.open())
+OPEN = Q(has_declined=False) & ~APPLIED & ~JOINED
 OTHER_STATES = {
     "declined": (pgettext_lazy("prospects", "said no"), Q(has_declined=True)),
-    "applied": (pgettext_lazy("prospects", "applied"), Q(application__isnull=False) & ~JOINED),
+    "applied": (pgettext_lazy("prospects", "applied"), APPLIED & ~JOINED),
     "joined": (pgettext_lazy("prospects", "joined"), JOINED),
 }
 CARD_FIELDS = ("name", "met_at", "contact_name", "email", "phone", "language")
@@ -64,17 +67,24 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
     list_title = _("Prospects")
     add_title = _("New prospect")
     change_title = _("Prospect")
-    list_display = ["name", "contact_name", "met_at", "last_contact", "next_task"]
+    list_display = ["name_and_state", "contact_name", "met_at", "last_contact", "next_task"]
     list_filter = [StateFilter]
     empty_value_display = ""
     actions = None
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Prospect]:
-        return Prospect.objects.prefetch_related("notes", Prefetch("tasks", Task.objects.open()))
+        prospects = flag_possible_members(
+            Prospect.objects.select_related("application__member", "member"), request.user
+        )
+        return prospects.prefetch_related("notes", Prefetch("tasks", Task.objects.open()))
 
     def offered_filter_values(self) -> FilterValues:
         states = OTHER_STATES.items()
         return {"state": {state for state, (_label, found) in states if Prospect.objects.filter(found).exists()}}
+
+    @admin.display(description=_("organisation"), ordering="name")
+    def name_and_state(self, prospect: Prospect) -> str:
+        return render_to_string("admin/applications/prospect/name.html", {"prospect": prospect})
 
     @admin.display(description=_("last contact"))
     def last_contact(self, prospect: Prospect) -> str | None:
@@ -93,7 +103,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
 
     def get_urls(self) -> list[URLPattern]:
         link = self.page("<int:pk>/link/", partial(self.step_view, step=LinkToApplication), "link")
-        return [link, *super().get_urls()]
+        return [link, self.page("<int:pk>/move/", partial(move_view, self), "move"), *super().get_urls()]
 
     def overview(self, request: HttpRequest, record: Prospect) -> HttpResponse:
         contact = Contact(name=record.contact_name or record.name)
@@ -106,6 +116,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
             prospect=record,
             contacts=[contact] if record.contact_name or record.email or record.phone else [],
             invitations=prepare_invitations(record),
+            proposed_members=propose_members(record, request.user),
             timeline=Timeline(request, record, [entered]),
         )
 
@@ -136,9 +147,8 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
         return super().changeform_view(request, object_id, form_url, buttons)
 
     def lock(self, object_id: str | None) -> None:
-        if not object_id:
-            # After a double click, the second request waits here and then finds the address taken.
-            lock_table(Prospect)
+        # Of two requests that save one address, the second waits here and then finds it taken.
+        lock_table(Prospect)
         super().lock(object_id)
 
     def save_model(self, request: HttpRequest, obj: Prospect, form: ProspectForm, change: bool) -> None:

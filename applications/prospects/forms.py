@@ -1,16 +1,21 @@
-"""The form of a prospect's card, and the step that links it to an application."""
+"""The form of a prospect's card, and the steps that link it to an application or a member."""
 
 from typing import ClassVar, cast
 
 from django import forms
 from django.db.models import Q
+from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Prospect
+from applications.prospects.moving import describe_move, move_notes_and_tasks, propose_members
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.phones import WRITE_THE_NUMBER
+from cluster_portal.base.required import require_not_none
 from cluster_portal.country.lt.search import normalised_name_words
+from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step, StepRefused
@@ -102,8 +107,9 @@ class LinkToApplication(Step[Prospect]):
 
     def take(self, by: User) -> str:
         chosen = self.cleaned_data["application"]
-        # An admission that is under way would not see this link, so it must end first.
-        if chosen and Application.objects.select_for_update().get(pk=chosen.pk).member_id:
+        # An admission that is under way would not see a new link, so it must end first.
+        is_new = chosen and chosen.pk != self.record.application_id
+        if is_new and Application.objects.select_for_update().get(pk=chosen.pk).member_id:
             raise StepRefused(self.stale)
         self.record.application = chosen
         self.record.save()
@@ -113,3 +119,47 @@ class LinkToApplication(Step[Prospect]):
         if self.record.application_id:
             return Subject(Application, self.record.application_id).url
         return self.back_url()
+
+
+class MoveToMember(Step[Application | Prospect]):
+    """Confirm the proposed member that the query parameter `member` names."""
+
+    title = _("Move the notes and tasks")
+    is_final = True
+    initial_from_query = ("member",)
+    log_message = gettext_noop("The notes and tasks were moved to the member.")
+
+    def adapt_to(self, user: Account) -> None:
+        proposed = {str(member.pk): member for member in propose_members(self.record, user)}
+        self.member = proposed.get(self.initial.get("member", ""))
+        # A card and its ended application are one organisation, so they move together.
+        self.records = [self.record]
+        if isinstance(self.record, Application):
+            self.records += self.record.prospects.linkable()
+        elif self.record.application:
+            self.records.append(self.record.application)
+
+    def obstacles(self) -> list[str]:
+        if isinstance(self.record, Prospect) and self.record.has_joined:
+            return [str(HAS_JOINED)]
+        return [] if self.member else [str(self.stale)]
+
+    def preview(self) -> Preview:
+        message = gettext("You confirm that this organisation is the member “%(name)s”. This cannot be undone.")
+        return Preview([message % {"name": self.member}, *describe_move(self.records)])
+
+    def take(self, by: User) -> str:
+        move_notes_and_tasks(self.records, require_not_none(self.member))
+        for record in self.records:
+            if isinstance(record, Prospect):
+                record.member = self.member
+                record.save()
+        return gettext(self.log_message)
+
+
+def move_view(model_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+    if request.method == "POST":
+        # A merge of members writes to these tables in the same order.
+        lock_table(Member)
+        lock_table(Prospect)
+    return model_admin.step_view(request, pk, MoveToMember)

@@ -30,7 +30,7 @@ class Invitation:
 
 def prepare_invitations(prospect: Prospect) -> list[Invitation]:
     """Return an open prospect's invitation to apply, and then that to the next event for which a guest can register."""
-    if prospect.has_declined or prospect.application_id:
+    if prospect.has_declined or not prospect.is_linkable:
         return []
     for_guests = Post.objects.published().upcoming().filter(admits_guests=True, invited_area=None)
     events = [event for event in for_guests if event.is_open]

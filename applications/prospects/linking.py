@@ -1,7 +1,7 @@
-"""Links prospects to their applications, and moves their notes and tasks to the member that they become."""
+"""Links prospects to their applications."""
 
-from django.contrib.contenttypes.models import ContentType
 from django.db.models import FloatField, Func, Q, QuerySet, Value
+from django.db.models.expressions import Combinable
 from django.db.models.functions import Lower
 from django.db.models.lookups import GreaterThanOrEqual, In
 from django.utils import timezone
@@ -10,11 +10,16 @@ from django.utils.translation import gettext as _
 from applications.models import Application, Prospect
 from cluster_portal.country.lt.search import domain_expression, key_name_expression
 from members.desk.duplicates import SIMILAR_NAME_THRESHOLD, website_and_email_domains
-from members.models import Member
 
 
 def _same_address_filter(application: Application) -> Q:
     return Q(In(Lower("email"), [address.lower() for address in application.addresses]))
+
+
+def similar_name_filter(card_name: Combinable, full_name: Combinable) -> Q:
+    """A card often has only a part of the name, so it is compared with each run of the full name's words."""
+    likeness = Func(card_name, full_name, function="strict_word_similarity", output_field=FloatField())
+    return Q(GreaterThanOrEqual(likeness, SIMILAR_NAME_THRESHOLD))
 
 
 def link_prospects_by_address(application: Application) -> None:
@@ -34,26 +39,11 @@ def propose_prospects(application: Application) -> QuerySet[Prospect]:
     """Return the prospects that may be the organisation of an open application. Only the coordinator can tell."""
     if not application.is_open:
         return Prospect.objects.none()
-    # A card often has only a part of the name, so it is compared with each run of the application's words.
-    names = key_name_expression("name"), Value(application.key_name)
-    likeness = Func(*names, function="strict_word_similarity", output_field=FloatField())
-    similar_name = Q(GreaterThanOrEqual(likeness, SIMILAR_NAME_THRESHOLD))
+    similar_name = similar_name_filter(key_name_expression("name"), Value(application.key_name))
     same_domain = Q(In(domain_expression("email"), sorted(website_and_email_domains(application))))
     return Prospect.objects.linkable().filter(similar_name | same_domain | _same_address_filter(application))
 
 
-def describe_move_to_member(application: Application) -> list[str]:
-    message = _(
-        "The notes and tasks about the prospect “%(name)s” move to the member, where staff with the area “Members” read"
-        " them."
-    )
-    noted = application.prospects.filter(Q(notes__isnull=False) | Q(tasks__isnull=False)).distinct()
-    sentences = [message % {"name": prospect} for prospect in noted]
+def describe_unlinked_prospects(application: Application) -> list[str]:
     message = _("The prospect “%(name)s” is not linked. If it is this organisation, go back and link it first.")
-    return sentences + [message % {"name": prospect} for prospect in propose_prospects(application)]
-
-
-def move_notes_and_tasks(application: Application, member: Member) -> None:
-    for prospect in application.prospects.all():
-        for rows in (prospect.notes, prospect.tasks):
-            rows.update(content_type=ContentType.objects.get_for_model(Member), object_id=member.pk)
+    return [message % {"name": prospect} for prospect in propose_prospects(application)]

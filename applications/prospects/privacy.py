@@ -9,6 +9,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Prospect
+from cluster_portal.base.database import lock_table
 from cluster_portal.desk.models import Task
 from cluster_portal.operations.retention import Rule
 from members.models import User
@@ -25,8 +26,17 @@ def _describe_erasure(user: User) -> list[str]:
     ]
 
 
+@transaction.atomic
+def _delete_prospects(prospects: QuerySet[Prospect]) -> int:
+    """Wait for the notes that are being saved and select again, so that none is orphaned or overlooked."""
+    lock_table(Prospect)
+    list(prospects.select_for_update(of=("self",)).values_list("pk"))
+    _total, by_model = prospects.delete()
+    return by_model.get(Prospect._meta.label, 0)
+
+
 def erase_address(address: str) -> None:
-    Prospect.objects.filter(email__iexact=address).delete()
+    _delete_prospects(Prospect.objects.filter(email__iexact=address))
 
 
 def _old_prospects(kept: timedelta) -> QuerySet[Prospect]:
@@ -34,15 +44,9 @@ def _old_prospects(kept: timedelta) -> QuerySet[Prospect]:
     # Finishing a task counts as a change. Otherwise an old prospect would vanish in the night after her call.
     tasks = Task.objects.filter(Q(done_at=None) | Q(done_at__gte=cutoff))
     unchanged = Prospect.objects.without_open_application().filter(updated_at__lt=cutoff)
+    # So does the end of its application, which makes it an open prospect again.
+    unchanged = unchanged.exclude(application__updated_at__gte=cutoff)
     return unchanged.exclude(notes__created_at__gte=cutoff).exclude(tasks__in=tasks)
-
-
-@transaction.atomic
-def _erase_old_prospects(kept: timedelta) -> int:
-    """Lock the rows first, so that a prospect that is saved at the same moment is not deleted."""
-    old = list(_old_prospects(kept).select_for_update().values_list("pk", flat=True))
-    Prospect.objects.filter(pk__in=old).delete()
-    return len(old)
 
 
 TABLES = [
@@ -52,6 +56,7 @@ TABLES = [
         title=_("You as the contact person of a prospect"),
         fields="created_at name met_at contact_name email phone language has_declined",
         of=IS_CONTACT,
+        erase=lambda user: _delete_prospects(Prospect.objects.filter(IS_CONTACT(user))),
         effects=_describe_erasure,
     ),
 ]
@@ -63,5 +68,5 @@ RULE = Rule(
     least=90,
     most=1095,
     count=lambda kept: _old_prospects(kept).count(),
-    erase=_erase_old_prospects,
+    erase=lambda kept: _delete_prospects(_old_prospects(kept)),
 )

@@ -12,7 +12,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Status
-from applications.prospects.linking import move_notes_and_tasks
+from applications.prospects.moving import move_notes_and_tasks
 from applications.questions.member_hooks import why_cannot_change_founder_status
 from applications.terms import Progress, amount_to_ask, may_have_paid, papers_stage_at_admission
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
@@ -56,8 +56,8 @@ def admit(
     """Admit the applying organisation as a member of the cluster.
 
     In one transaction, this creates the member or restores a former one, replaces its representatives with the
-    applicant and the editing colleagues, gives it the notes and tasks of its prospects, proposes its first fees, issues
-    a second edition of a vote's minutes, publishes a news post and queues the emails.
+    applicant and the editing colleagues, gives it the notes and tasks of the application and its prospects, proposes
+    its first fees, issues a second edition of a vote's minutes, publishes a news post and queues the emails.
 
     `outside_decision` names the decision, taken outside the portal, that admits the organisation. It is required if all
     founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
@@ -98,7 +98,7 @@ def admit(
         _replace_representatives(member, application)
     if application.areas.exists() or not application.received_on:
         member.areas.set(application.areas.all())
-    move_notes_and_tasks(application, member)
+    move_notes_and_tasks([application, *application.prospects.all()], member)
     has_fee = will_get_notice(application, first_fees, paid)
     first_fees.charge()
     if paid:

@@ -6,10 +6,11 @@ from django.urls import reverse
 from lxml import html
 
 from applications.models import Prospect
-from applications.workflow import admission
+from applications.workflow import admission, closing, joining
 from cluster_portal.desk.models import Note, Task
 from news.models import Registration
 from tests.support import factories
+from tests.support.applications import meetings
 from tests.support.clients import browser_of
 from tests.support.clock import in_days
 from tests.support.forms import filled_in
@@ -87,6 +88,24 @@ def test_each_prospect_is_listed_under_its_status(desk, applicant, coordinator, 
     names = {state: [row[0] for row in rows(desk, f"?state={state}")] for state in ("declined", "applied", "joined")}
     assert names == {"declined": ["Atsisakė"], "applied": ["Pateikė"], "joined": ["Įstojo"]}
     assert [row[0] for row in rows(desk)] == ["Svarsto"]
+
+
+@pytest.mark.parametrize("ending", ["withdrawn", "closed", "rejected"])
+def test_a_prospect_is_open_again_when_its_application_ends(desk, applicant, coordinator, ending):
+    prospect = factories.prospect("Alfa", email=applicant.email)
+    application = factories.submitted(applicant)
+    if ending == "withdrawn":
+        joining.withdraw(application, applicant)
+    elif ending == "closed":
+        closing.close(application, coordinator, "asked")
+    else:
+        meetings.adopt("both")
+        closing.reject(meetings.decide(application, coordinator, "rejected"), coordinator, "Kita sritis.")
+    assert rows(desk, "?state=applied") == []
+    assert [row[0] for row in rows(desk)] == ["Alfa Prašymas atmestas" if ending == "rejected" else "Alfa"]
+    page = desk.get(f"{LIST}{prospect.pk}/")
+    assert page.context["invitations"]
+    assert ("Prašymas atmestas" in page.text) is (ending == "rejected")
 
 
 def test_the_list_has_the_last_contact_and_the_next_task_in_a_fixed_number_of_queries(in_may, desk, coordinator):

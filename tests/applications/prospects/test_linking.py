@@ -104,9 +104,7 @@ def test_she_confirms_a_proposal_and_can_take_it_back(desk, applicant, noted):
 
 def test_the_admission_announces_the_move_and_makes_it_or_nothing(desk, applicant, coordinator, founders, noted):
     application = factories.approved(applicant, coordinator, founders, contact_email=noted.email)
-    factories.prospect("Be pastabų", application=application)
     preview = desk.get(url(application, "admit")).text
-    assert preview.count("bus perkeltos į nario puslapį") == 1
     assert "apie galimą narį „Šešupės staklės“" in preview
     # A portal without fees refuses the payment, which comes after the move.
     with pytest.raises(Refused):

@@ -106,6 +106,7 @@ def test_the_contact_person_downloads_the_card_but_never_the_notes(desk, applica
     prospect = noted_prospect(coordinator, email=applicant.email.upper())
     assert "mato tik koordinatoriaus" in desk.get(f"/admin/applications/prospect/{prospect.pk}/").text
     application = factories.voting(applicant, coordinator)
+    Note.objects.create(record=application, text=f"{MARKER} prašyme", author=coordinator)
     text = download_as_text(applicant)
     assert text.count(prospect.met_at) == 2
     assert MARKER not in text
@@ -130,7 +131,7 @@ def test_an_erasure_and_forget_delete_only_that_persons_prospect(applicant, coor
 
 
 def test_a_prospect_is_deleted_a_year_after_its_last_change_unless_something_is_open(clock, applicant, coordinator):
-    names = ["untouched", "changed", "noted", "open task", "task done", "open application", "withdrawn"]
+    names = ["untouched", "changed", "noted", "open task", "task done", "open application", "withdrawn", "just ended"]
     prospects = {name: factories.prospect(name) for name in names}
     prospects["untouched"].notes.create(text="Sena pastaba", author=coordinator)
     for name in ("untouched", "open task", "task done"):
@@ -139,10 +140,13 @@ def test_a_prospect_is_deleted_a_year_after_its_last_change_unless_something_is_
     Prospect.objects.filter(name="open application").update(application=factories.submitted(applicant))
     withdrawn = joining.withdraw(factories.submitted(applicant), applicant)
     Prospect.objects.filter(name="withdrawn").update(application=withdrawn)
+    ending = factories.submitted(applicant)
+    Prospect.objects.filter(name="just ended").update(application=ending)
 
     clock.move(days=364)
     assert RULE.count(YEAR) == 0
     prospects["changed"].save()
+    joining.withdraw(ending, applicant)
     prospects["noted"].notes.create(text="Nauja pastaba", author=coordinator)
     prospects["task done"].tasks.update(done_at=timezone.now(), done_by=coordinator)
     clock.move(days=2)
