@@ -45,7 +45,7 @@ def describe_move(records: Sequence[Application | Prospect]) -> list[str]:
             sentences.append(message % {"name": record})
         for task in Task.objects.open().about(record).select_related("assignee"):
             if not works_on(task.assignee, DeskArea.MEMBERS):
-                message = _("%(person)s lacks the area “Members”, so the task “%(task)s” will wait to be reassigned.")
+                message = _("%(person)s lacks the area “Members”, so the task “%(task)s” will need to be reassigned.")
                 sentences.append(message % {"person": task.assignee, "task": task})
     return sentences
 

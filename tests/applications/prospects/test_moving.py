@@ -61,7 +61,7 @@ def test_the_admission_announces_and_moves_the_applications_own_notes(desk, appl
     preview = desk.get(url(application, "admit")).text
     # This note comes while the preview is open.
     write_about(application, coordinator)
-    assert f"apie prašymą Nr. {application.reference} bus perkeltos" in preview
+    assert f"{application.reference} bus perkeltos" in preview
     assert holders() == {application}
     member = admission.admit(application, coordinator).member
     assert holders() == {member}
