@@ -78,7 +78,7 @@ def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django
     everything(coordinator)
     mail = OutgoingMail.objects.create(to="a@example.org", subject="A", key="a", due_at=timezone.now())
     client.post("/admin/mail/outgoingmail/discard/", {"mails": mail.pk, "confirmed": "1"})
-    for record in (Application.objects.get(), coordinator):
+    for record in (factories.submitted(factories.person()), coordinator):
         kind = ContentType.objects.get_for_model(record).pk
         client.post(
             "/admin/desk/note/add/",
