@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 
 from django.contrib import admin, messages
 from django.contrib.admin.models import LogEntry
-from django.db.models import Prefetch, Q, QuerySet, Value
+from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
@@ -24,7 +24,7 @@ from applications.prospects.linking import link_new_prospect
 from applications.prospects.moving import flag_possible_members, propose_members
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.filters import OpenByDefaultFilter
@@ -182,8 +182,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
 
 
 def _search_prospects(term: str) -> QuerySet[Prospect]:
-    prospects = Prospect.objects.alias(words=normalised_text_expression("name", "contact_name", "met_at"))
-    return prospects.filter(Q(words__contains=normalised_text_expression(Value(term))) | Q(email__icontains=term))
+    return Prospect.objects.filter(search_filter(term, "name", "contact_name", "met_at", "email", phones=("phone",)))
 
 
 SEARCHED = Source(

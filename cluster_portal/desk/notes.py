@@ -51,10 +51,10 @@ def permitted_content_types(person: Account) -> list[ContentType]:
 
 
 def record_name_expression() -> models.Case:
-    """Return an SQL expression for the name of the record that a note or task concerns. It is NULL without one."""
+    """Return an SQL expression for the name of a note's or task's record. It is NULL for none or a mistaken member."""
     names = []
     for model_admin in _admins_that_take_notes():
-        record = model_admin.model._base_manager.filter(pk=models.OuterRef("object_id")).order_by()
+        record = model_admin.model._default_manager.filter(pk=models.OuterRef("object_id")).order_by()
         name = models.Subquery(record.values_list(model_admin.record_name))
         names.append(models.When(content_type__model=model_admin.opts.model_name, then=name))
     return models.Case(*names, output_field=models.TextField())
