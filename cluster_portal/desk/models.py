@@ -105,6 +105,8 @@ class Task(models.Model):
     assignee = models.ForeignKey(
         settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("who does it")
     )
+    # The tasks that the portal sets have no author, and neither have those from before version 2.1.0.
+    author = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, editable=False, related_name="+")
     content_type = models.ForeignKey(ContentType, models.PROTECT, null=True, editable=False)
     object_id = models.PositiveBigIntegerField(null=True, editable=False)
     record = GenericForeignKey()

@@ -18,10 +18,18 @@ from django.views.decorators.http import require_POST
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.filters import OpenByDefaultFilter
-from cluster_portal.desk.models import Task
-from cluster_portal.desk.notes import AboutAdmin, AboutForm, permitted_content_types, record_page_url, visibility_filter
-from cluster_portal.desk.permissions import Account, staff_with_access
-from cluster_portal.desk.rows import Row, Source
+from cluster_portal.desk.models import Snooze, Task
+from cluster_portal.desk.navigation import Link
+from cluster_portal.desk.notes import (
+    AboutAdmin,
+    AboutForm,
+    permitted_content_types,
+    record_name_expression,
+    record_page_url,
+    visibility_filter,
+)
+from cluster_portal.desk.permissions import Account, is_lead_coordinator, staff_with_access
+from cluster_portal.desk.rows import Row, Source, join_with_dots
 
 
 class TaskForm(AboutForm):
@@ -92,6 +100,40 @@ class TaskAdmin(AboutAdmin):
         kwargs.setdefault("queryset", staff_with_access().order_by("first_name", "email"))
         return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
+    def has_change_permission(self, request: HttpRequest, obj: Task | None = None) -> bool:
+        """Decide by the stored task, because a refused form has already written its assignee into `obj`."""
+        if obj and not changeable_tasks(request.user).filter(pk=obj.pk).exists():
+            return False
+        return super().has_change_permission(request)
+
+    def _read_only_page(self, request: HttpRequest, object_id: str) -> HttpResponse | None:
+        """Return a page that only shows the task, or None if the user may change it."""
+        self.lock_on_post(request, object_id)
+        task = self.get_object(request, object_id)
+        if self.has_change_permission(request, task):
+            return None
+        status = 403 if request.method == "POST" else 200
+        back = Link(gettext("Back"), record_page_url(task.record))
+        return self.show(request, "admin/desk/task.html", self.change_title, status=status, task=task, back_link=back)
+
+    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        return self._read_only_page(request, object_id) or super().change_view(request, object_id, *args, **kwargs)
+
+    def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        # A refusal in `has_delete_permission` would also prevent deleting the prospect that the task is about.
+        return self._read_only_page(request, object_id) or super().delete_view(request, object_id, extra_context)
+
+    def save_model(self, request: HttpRequest, obj: Task, form: forms.ModelForm, change: bool) -> None:
+        """Save the task. A change shows it again to those who marked it as seen, and a new day reopens it."""
+        if not change:
+            obj.author_id = request.user.pk
+        elif form.has_changed():
+            Snooze.objects.filter(source__in=[source.name for source in WAITING], record=obj.pk, until=None).delete()
+        if obj.done_at and "due_on" in form.changed_data:
+            obj.done_at = obj.done_by = None
+            self.log_change(request, obj, gettext_noop("A task was reopened."))
+        super().save_model(request, obj, form, change)
+
     def get_urls(self) -> list[URLPattern]:
         return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
 
@@ -114,9 +156,13 @@ class TaskAdmin(AboutAdmin):
         return redirect(record_page_url(task.record))
 
 
+def _visible_open_tasks(person: Account) -> models.QuerySet:
+    return Task.objects.open().filter(visibility_filter(person)).alias(record_name=record_name_expression())
+
+
 def open_tasks_assigned_to(person: Account) -> models.QuerySet:
     """Return the open tasks assigned to the person, except those about records that the person may not access."""
-    return Task.objects.open().filter(visibility_filter(person), assignee=person.pk)
+    return _visible_open_tasks(person).filter(assignee=person.pk)
 
 
 def orphaned_tasks(person: Account) -> models.QuerySet:
@@ -130,12 +176,24 @@ def orphaned_tasks(person: Account) -> models.QuerySet:
         assignee_has_access |= models.Q(
             content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
         )
-    return Task.objects.open().filter(visibility_filter(person)).exclude(assignee_has_access)
+    return _visible_open_tasks(person).exclude(assignee_has_access)
 
 
-def _describe_due_date(row: Row) -> str:
-    """Say when the task was due."""
-    return gettext("Your task, due %(when)s") % {"when": row.age}
+def changeable_tasks(person: Account) -> models.QuerySet:
+    """Return the tasks that the person may change, finish and delete, provided that the person may see them."""
+    if person.is_superuser:
+        return Task.objects.all()
+    allowed = models.Q(author=person.pk) | models.Q(author__successor=person.pk) | models.Q(assignee=person.pk)
+    # Everybody who sees an orphaned task is asked to reassign it. Whoever finishes it instead can undo that.
+    allowed |= models.Q(pk__in=orphaned_tasks(person)) | models.Q(done_by=person.pk)
+    if is_lead_coordinator(person):
+        allowed |= models.Q(author=None)
+    return Task.objects.filter(allowed)
+
+
+def _describe_task(row: Row) -> str:
+    """Return the name of the task's record and the source's hint, in which "%(when)s" stands for the task's day."""
+    return join_with_dots(row.details["record"], str(row.source.hint) % {"when": row.age})
 
 
 TASK_PAGE = "admin:desk_task_change"
@@ -149,7 +207,9 @@ WAITING = [
         page=TASK_PAGE,
         label="text",
         moment="due_on",
-        describe=_describe_due_date,
+        hint=_("Your task, due %(when)s"),
+        describe=_describe_task,
+        details={"record": "record_name"},
         icon="square-check",
     ),
     Source(
@@ -159,9 +219,10 @@ WAITING = [
         only_if=Task.objects.open,
         page=TASK_PAGE,
         label="text",
-        moment="due_on",
         row_title=_("Reassign the task “%(name)s”"),
-        describe=lambda row: gettext("The person assigned no longer works on this: choose someone else"),
+        hint=_("The person assigned no longer works on this: choose someone else"),
+        describe=_describe_task,
+        details={"record": "record_name"},
         icon="square-check",
     ),
 ]
@@ -175,5 +236,7 @@ DATES = [
         label="text",
         moment="due_on",
         hint=_("Your task"),
+        describe=_describe_task,
+        details={"record": "record_name"},
     )
 ]

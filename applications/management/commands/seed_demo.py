@@ -276,7 +276,9 @@ def _create_demo_notes_and_task(dealings: dict[str, Any], record: Member | Prosp
         Note.objects.filter(pk=note.pk).update(created_at=moment)
     if "task" in dealings:
         due_on = timezone.localdate() + timedelta(days=9)
-        Task.objects.create(record=record, assignee=coordinator, due_on=due_on, text=dealings["task"])
+        Task.objects.create(
+            record=record, author=coordinator, assignee=coordinator, due_on=due_on, text=dealings["task"]
+        )
 
 
 def _create_demo_email(entry: dict[str, Any], member: Member, coordinator: User) -> None:
