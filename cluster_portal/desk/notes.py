@@ -24,6 +24,8 @@ from cluster_portal.desk.models import Note, Task, describe_readers
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, works_on
 
+RECORD_IS_GONE = _("The related record has been removed.")
+
 
 def record_page_url(record: models.Model | None) -> str:
     if record is None:
@@ -99,7 +101,7 @@ class AboutForm(EditForm):
             return about
         record = _record_from_reference(self.request, about)
         if record is None:
-            raise ValidationError(_("The related record has been removed."))
+            raise ValidationError(RECORD_IS_GONE)
         if reason := desk_admin_for(type(record)).why_takes_no_notes(record):
             raise ValidationError(reason)
         self.instance.record = record

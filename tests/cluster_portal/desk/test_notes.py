@@ -7,6 +7,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.base import erased
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.task_admin import open_tasks_assigned_to
@@ -53,6 +54,19 @@ def test_a_note_about_nothing_keeps_its_text(client, coordinator, wrong):
     assert "Svarbu" in page
     assert "Susijęs įrašas pašalintas." in page or not wrong
     assert not Note.objects.exists()
+
+
+@pytest.mark.parametrize("closed", ["mistake", "erased"])
+def test_a_note_from_a_stale_page_is_not_left_on_a_closed_record(desk, closed):
+    if closed == "erased":
+        record = factories.person(f"x@{erased.DOMAIN}")
+    else:
+        record = factories.member(status=closed)
+    reference = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
+    typed = {"about": reference, "kind": "other", "day": timezone.localdate(), "text": "Svarbu"}
+    page = desk.post(reverse("admin:desk_note_add"), typed).text
+    assert not Note.objects.exists()
+    assert "Svarbu" in page
 
 
 def test_the_form_of_a_new_task_names_its_record_unless_that_is_a_draft(client, coordinator, applicant):
