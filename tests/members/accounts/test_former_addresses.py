@@ -43,3 +43,8 @@ def test_an_address_that_was_primary_for_a_while_is_removed(person):
 def test_an_added_address_stays(person):
     person.account_changes.create(what=AccountChange.What.EMAIL_ADDED, old_address=FIRST)
     assert addresses_after_upgrade(person) == {FIRST, SECOND}
+
+
+def test_a_spare_address_that_is_older_than_the_primary_one_stays(person):
+    EmailAddress.objects.create(user=person, email="trecias@example.org", verified=True).set_as_primary()
+    assert addresses_after_upgrade(person) == {SECOND, "trecias@example.org"}
