@@ -1,5 +1,6 @@
 """The personal data in applications: what a user can download, and what happens when the user is erased."""
 
+from django.db import transaction
 from django.db.models import Case, CharField, DateTimeField, F, Q, TextField, Value, When
 from django.db.models.fields.json import KT
 from django.db.models.functions import Cast
@@ -21,6 +22,7 @@ from applications.models import (
 from applications.models.answers import ANSWERS, PERSONAL_FIELDS
 from applications.models.own_questions import blank_answers
 from applications.workflow.meetings import take_back_record
+from cluster_portal.base import erased
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -66,6 +68,14 @@ def _erase_user_from_applications(user: User) -> None:
             revision.own_answers = blank_answers(revision.own_answers)
             revision.files = []
             revision.save(update_fields=["own_answers", "files"])
+
+
+@transaction.atomic
+def complete_earlier_erasures() -> None:
+    """Erase the answers and files that a release before 2.1.0 has left of erased applicants."""
+    applicants = User.objects.filter(pk__in=Application.objects.values("applicant"))
+    for user in applicants.filter(email__endswith=f"@{erased.DOMAIN}"):
+        _erase_user_from_applications(user)
 
 
 def erase_contact(address: str) -> int:

@@ -15,7 +15,10 @@ from applications.shown_answers import present_answers
 from applications.submitted_copy import answers_by_section, render_revision_pdf
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
+from cluster_portal.base import erased
 from cluster_portal.operations import seals
+from cluster_portal.operations.conversions import CONVERSIONS
+from members.models import User
 from members.privacy.erasure import anonymise, describe_erasure_effects
 from tests.support import factories
 from tests.support.applications.desk import url
@@ -205,6 +208,20 @@ def test_an_erasure_leaves_the_answers_and_files_that_led_to_an_admission(draft,
     anonymise(draft.applicant, coordinator)
     assert (values(draft), draft.attachments.count()) == (GIVEN, 1)
     assert draft.revisions.get().own_answers == draft.own_answers
+
+
+def test_an_upgrade_erases_what_an_earlier_release_left_of_an_erased_applicant(draft, names):
+    answer_all(draft, names)
+    submit(draft)
+    joining.withdraw(draft, draft.applicant)
+    for convert in CONVERSIONS:
+        convert()
+    assert (values(draft), draft.attachments.count()) == (GIVEN, 1)
+    User.objects.filter(pk=draft.applicant_id).update(email=f"1@{erased.DOMAIN}")
+    for convert in CONVERSIONS:
+        convert()
+    assert not any(values(draft))
+    assert not draft.attachments.exists()
 
 
 def test_the_submitted_copy_takes_no_other_answer_and_loses_no_question(draft, names):
