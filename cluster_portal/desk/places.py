@@ -34,7 +34,7 @@ IN_TEXT = 1
 # A page comes before a heading that matches as well.
 PAGE_ADVANTAGE = 1.4
 
-# The pages of each section that are not in the menu. `contents.py` fills this and the next.
+# The pages that are not in the menu, by section. Those under "" belong to none. `contents.py` fills both tables.
 OTHER_PAGES: dict[str, list[Page]] = {}
 # What else people call a page or expect on it, by `Page.name`.
 KEYWORDS: dict[str, Sequence[str | Promise]] = {}
@@ -53,7 +53,10 @@ class Place(NamedTuple):
 
 
 def find_places(text: str, request: HttpRequest, menu: list[MenuSection], is_strict: bool) -> list[Place]:
-    """Return the best places that have every word, or some word in their title or keywords. `is_strict` asks both."""
+    """Return the best matches. A place must have every word, or have one of them in its title or keywords.
+
+    With `is_strict`, it must meet both conditions.
+    """
     words = query_words(text)
     words = [word for word in words if len(word) > 1 and not is_filler(word)] or words
     if not words:

@@ -119,7 +119,7 @@ class TaskAdmin(AboutAdmin):
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         return self._read_only_page(request, object_id) or super().change_view(request, object_id, *args, **kwargs)
 
-    def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+    def delete_view(self, request: HttpRequest, object_id: str, extra_context: object = None) -> HttpResponse:
         # A refusal in `has_delete_permission` would also prevent deleting the prospect that the task is about.
         return self._read_only_page(request, object_id) or super().delete_view(request, object_id, extra_context)
 

@@ -19,7 +19,7 @@ START = f"(^|{SEPARATOR})"
 LONG_STEM = 5
 # The endings of Lithuanian nouns and adjectives, and of English words.
 ENDING = (
-    "(i?(a|ai|ais|am|ams|as|au|aus|e|ems|es|o|oje|omis|oms|os|ose|s|u|ui|uje|umi|uose|us)"
+    "(i?(a|ai|ais|am|ams|as|au|aus|e|ems|es|o|oje|omis|oms|os|ose|s|u|ui|uje|umi|uose|us|asis|eji|oji|ojo|osios|uju)"
     "|ei|eje|emis|ese|i|imi|imis|ims|y|yje|ys|yse|ed|ing)"
 )
 PART_OF_A_PHONE_NUMBER = re.compile(r"((tel|mob)[a-z]*)?(?P<number>(\W*[0-9]){5,})\W*((ext|vid)[a-z]*\W*[0-9]+\W*)?")

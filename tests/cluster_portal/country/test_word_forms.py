@@ -25,6 +25,7 @@ def finds(typed, text):
         "skola skolos skolą skoloms skolomis",
         "šalis šalies šalyje šalims",
         "priminimas priminimo priminimams",
+        "viešoji viešosios viešųjų viešasis viešojo viešieji",
         "Vilnius Vilniaus Vilniuje",
         "Ona Onos Onai",
         "Jonaitis Jonaičio Jonaičiui",
