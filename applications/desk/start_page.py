@@ -339,6 +339,7 @@ SEARCHED = [
         name="applications",
         title=_("Applications"),
         records=search_applications,
+        is_found_by_name=True,
         page=PAGE,
         moment=Coalesce(F("submitted_at"), F("created_at")),
         describe=lambda row: join_with_dots(Application(**row.details).status_in_words, day_in_words(row.day)),

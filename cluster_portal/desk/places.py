@@ -55,7 +55,7 @@ class Place(NamedTuple):
 def find_places(text: str, request: HttpRequest, menu: list[MenuSection], is_strict: bool) -> list[Place]:
     """Return the best matches. A place must have every word, or have one of them in its title or keywords.
 
-    With `is_strict`, it must meet both conditions.
+    With `is_strict`, it must have them all there, and as they were typed.
     """
     words = query_words(text)
     words = [word for word in words if len(word) > 1 and not is_filler(word)] or words
@@ -63,12 +63,16 @@ def find_places(text: str, request: HttpRequest, menu: list[MenuSection], is_str
         return []
     places = [*_list_pages(request, menu), *_list_answers(request, menu), *_list_guide_headings(menu)]
     patterns = [re.compile(word_pattern(word)) for word in words]
+    if is_strict:
+        patterns = [re.compile(rf"\b{re.escape(fold_case_and_accents(word))}\b") for word in words]
     weights = {place: [place.weight_of(pattern) for pattern in patterns] for place in places}
     # A rare word says more about what is wanted than "member" does.
     counts = [sum(map(bool, of_word)) for of_word in zip(*weights.values(), strict=True)]
     rarities = [math.log(1 + len(places) / (1 + count)) for count in counts]
-    combine = all if is_strict else any
-    found = [place for place in places if combine([all(weights[place]), max(weights[place]) > IN_TEXT])]
+    if is_strict:
+        found = [place for place in places if min(weights[place]) > IN_TEXT]
+    else:
+        found = [place for place in places if all(weights[place]) or max(weights[place]) > IN_TEXT]
     found.sort(key=lambda place: (-math.sumprod(weights[place], rarities), len(place.title)))
     return found[:PLACES_SHOWN]
 

@@ -216,8 +216,9 @@ class CoordinatorSite(admin.AdminSite):
     def search(self, request: HttpRequest) -> TemplateResponse:
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
         groups = search(words, self.visible_sources(SEARCHED, request), request.user)
-        # Pages come first, so a weak match among them would stand in the way of a record.
-        places = find_places(words, request, build_menu(request, self.desk_admins()), is_strict=bool(groups))
+        # Pages come first, so a weak match among them would stand in the way of a firm or a person.
+        is_name = any(group.source.is_found_by_name for group in groups)
+        places = find_places(words, request, build_menu(request, self.desk_admins()), is_strict=is_name)
         title = _("Search the desk")
         return self.show(request, "admin/search.html", title, searched_for=words, groups=groups, places=places)
 

@@ -97,11 +97,16 @@ def test_a_match_in_the_help_or_the_guide_leads_to_its_own_heading(desk, words, 
     assert f' id="{anchor}">{heading}</' in desk.get(page).text
 
 
-@pytest.mark.parametrize("name", ["Šešupės renginiai", "Debian"])
+@pytest.mark.parametrize("name", ["Šešupės renginiai", "Debian", "Ona"])
 def test_a_weak_match_among_the_pages_gives_way_to_a_record(desk, name):
     assert place_urls(desk, name) != []
     factories.member(name)
     assert place_urls(desk, name) == []
+
+
+def test_a_note_with_the_same_words_does_not_hide_the_page(desk, coordinator):
+    Note.objects.create(record=factories.member(), text="Prašė pakeisti banko sąskaitą.", author=coordinator)
+    assert "/admin/fees/settings/" in place_urls(desk, "pakeisti banko sąskaitą")[:3]
 
 
 def test_a_cluster_without_fees_finds_only_where_to_set_them(desk):
