@@ -21,8 +21,8 @@ from applications.models.prospect import JOINED
 from applications.prospects.forms import HAS_JOINED, LinkToApplication, ProspectForm, move_view
 from applications.prospects.invitations import prepare_invitations
 from applications.prospects.linking import link_new_prospect
-from applications.prospects.moving import flag_possible_members, propose_members
-from cluster_portal.base.database import lock_table
+from applications.prospects.moving import propose_members
+from cluster_portal.base.database import lock_name
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.word_forms import search_filter
 from cluster_portal.desk.admin import parse_pk
@@ -73,9 +73,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
     actions = None
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Prospect]:
-        prospects = flag_possible_members(
-            Prospect.objects.select_related("application__member", "member"), request.user
-        )
+        prospects = Prospect.objects.select_related("application__member", "member")
         return prospects.prefetch_related("notes", Prefetch("tasks", Task.objects.open()))
 
     def offered_filter_values(self) -> FilterValues:
@@ -109,6 +107,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
         contact = Contact(name=record.contact_name or record.name)
         contact.add_phone_and_email(record.phone, record.email)
         entered = Entry(at=record.created_at, icon="user-plus", what=gettext("Created"))
+        applications = [record.application] if record.application else []
         return self.show(
             request,
             "admin/applications/prospect/overview.html",
@@ -117,7 +116,7 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
             contacts=[contact] if record.contact_name or record.email or record.phone else [],
             invitations=prepare_invitations(record),
             proposed_members=propose_members(record, request.user),
-            timeline=Timeline(request, record, [entered]),
+            timeline=Timeline(request, record, [entered], also_about=applications),
         )
 
     def get_fields(self, request: HttpRequest, obj: Prospect | None = None) -> tuple[str, ...]:
@@ -148,7 +147,11 @@ class ProspectAdmin(AdminWithOverview[Prospect]):
 
     def lock(self, object_id: str | None) -> None:
         # Of two requests that save one address, the second waits here and then finds it taken.
-        lock_table(Prospect)
+        lock_name("prospects")
+        if object_id:
+            # An admission and an erasure also lock an application before its cards.
+            linked = Application.objects.filter(prospects__in=[parse_pk(Prospect, object_id)])
+            list(linked.select_for_update(of=("self",)).values_list("pk"))
         super().lock(object_id)
 
     def save_model(self, request: HttpRequest, obj: Prospect, form: ProspectForm, change: bool) -> None:
@@ -189,6 +192,7 @@ SEARCHED = Source(
     name="prospects",
     title=_("Prospects"),
     records=_search_prospects,
+    is_found_by_name=True,
     page="admin:applications_prospect_overview",
     describe=lambda row: join_with_dots(row.details["person"], row.details["met_at"]),
     details={"person": "contact_name", "met_at": "met_at"},

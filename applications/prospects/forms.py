@@ -10,12 +10,12 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Prospect
 from applications.prospects.moving import describe_move, move_notes_and_tasks, propose_members
-from cluster_portal.base.database import lock_table
+from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.phones import WRITE_THE_NUMBER
 from cluster_portal.base.required import require_not_none
 from cluster_portal.country.lt.search import normalised_name_words
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step, StepRefused
@@ -149,17 +149,17 @@ class MoveToMember(Step[Application | Prospect]):
         return Preview([message % {"name": self.member}, *describe_move(self.records)])
 
     def take(self, by: User) -> str:
-        move_notes_and_tasks(self.records, require_not_none(self.member))
+        member = require_not_none(self.member)
+        move_notes_and_tasks(self.records, member)
         for record in self.records:
             if isinstance(record, Prospect):
-                record.member = self.member
+                record.member = member
                 record.save()
         return gettext(self.log_message)
 
 
 def move_view(model_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
     if request.method == "POST":
-        # A merge of members writes to these tables in the same order.
-        lock_table(Member)
-        lock_table(Prospect)
+        # This keeps the member from being merged or removed meanwhile.
+        lock_for_share(Member.objects.filter(pk=parse_pk(Member, request.GET.get("member", ""))))
     return model_admin.step_view(request, pk, MoveToMember)

@@ -16,10 +16,10 @@ def _same_address_filter(application: Application) -> Q:
     return Q(In(Lower("email"), [address.lower() for address in application.addresses]))
 
 
-def similar_name_filter(card_name: Combinable, full_name: Combinable) -> Q:
-    """A card often has only a part of the name, so it is compared with each run of the full name's words."""
-    likeness = Func(card_name, full_name, function="strict_word_similarity", output_field=FloatField())
-    return Q(GreaterThanOrEqual(likeness, SIMILAR_NAME_THRESHOLD))
+def similar_name_filter(name: Combinable, full_name: Combinable, threshold: float = SIMILAR_NAME_THRESHOLD) -> Q:
+    """A card often has only a part of the name, so `name` is compared with each run of the full name's words."""
+    likeness = Func(name, full_name, function="strict_word_similarity", output_field=FloatField())
+    return Q(GreaterThanOrEqual(likeness, threshold))
 
 
 def link_prospects_by_address(application: Application) -> None:

@@ -1,10 +1,11 @@
 """Moves the notes and tasks of prospects and applications to the member that the organisation has become."""
 
 from collections.abc import Sequence
+from itertools import product
 
 from django.contrib.contenttypes.models import ContentType
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, Value
-from django.db.models.functions import Lower
+from django.db.models import F, Model, Q, Subquery, Value
+from django.db.models.expressions import Combinable
 from django.utils.translation import gettext as _
 
 from applications.models import Application, Prospect
@@ -15,16 +16,32 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from members.models import Member
 
+# Among hundreds of members, many share a word such as „pramonės“, so their names must be more alike than usual.
+MEMBER_NAME_THRESHOLD = 0.75
+
 
 def move_notes_and_tasks(records: Sequence[Application | Prospect], member: Member) -> None:
-    """The caller must keep the member from being merged or removed, by locking the table of members."""
+    """The caller must keep the member from being merged or removed meanwhile."""
+    holders: list[Model] = [*records]
     for record in records:
         # A note that is being saved has a lock on its record. A later one waits, and is then refused.
         list(type(record).objects.select_for_update().filter(pk=record.pk).values_list("pk"))
-        for model in (Note, Task):
-            model.objects.about(record).update(
-                content_type=ContentType.objects.get_for_model(Member), object_id=member.pk
-            )
+        # A card's notes may have gone to a member that was entered by mistake.
+        if isinstance(record, Prospect) and record.member and record.member.status == Member.Status.MISTAKE:
+            holders.append(record.member)
+    for holder, model in product(holders, (Note, Task)):
+        model.objects.about(holder).update(content_type=ContentType.objects.get_for_model(Member), object_id=member.pk)
+
+
+def records_moved_at_admission(application: Application) -> list[Application | Prospect]:
+    """Return the application, its cards, and the organisation's ended applications that have notes or tasks."""
+    ended = Application.objects.filter(same_code_filter(application), submitted_at__isnull=False, member=None)
+    ended = ended.exclude(pk__in=Application.objects.open()).exclude(pk=application.pk)
+    return [application, *application.prospects.all(), *filter(_has_notes_or_tasks, ended)]
+
+
+def _has_notes_or_tasks(application: Application) -> bool:
+    return Note.objects.about(application).exists() or Task.objects.about(application).exists()
 
 
 def describe_move(records: Sequence[Application | Prospect]) -> list[str]:
@@ -50,49 +67,41 @@ def describe_move(records: Sequence[Application | Prospect]) -> list[str]:
     return sentences
 
 
-def _current_members_for(user: Account) -> QuerySet[Member]:
-    """Leave out former members, because she may keep a card in order to win one back."""
-    if works_on(user, DeskArea.MEMBERS):
-        return Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
-    return Member.objects.public()
-
-
-def _address_fields_for(user: Account) -> list[str]:
-    """Compare private addresses only for the staff who may read them, or a card would tell whose an address is."""
-    if works_on(user, DeskArea.MEMBERS):
-        return ["email", "contact_email", "representatives__user__email"]
-    return ["email"]
-
-
-def flag_possible_members(prospects: QuerySet[Prospect], user: Account) -> QuerySet[Prospect]:
-    """Annotate the prospects with `resembles_member`, by the rule of `propose_members`."""
-    members = _current_members_for(user)
-    # The first filter is a looser one that can use the index of names.
-    namesakes = members.filter(key_name__trigram_strict_word_similar=OuterRef("key_name"))
-    condition = Q(Exists(namesakes.filter(similar_name_filter(OuterRef("key_name"), F("key_name")))))
-    for field in _address_fields_for(user):
-        condition |= Q(address__in=members.values_list(Lower(field))) & ~Q(email="")
-    prospects = prospects.alias(key_name=key_name_expression("name"), address=Lower("email"))
-    return prospects.annotate(resembles_member=condition)
-
-
 def propose_members(record: Application | Prospect, user: Account) -> list[Member]:
     """Return the members to which the record's notes and tasks may belong. Only the coordinator can tell."""
     if isinstance(record, Prospect):
         if not record.is_linkable:
             return []
-        key_name = Prospect.objects.filter(pk=record.pk).values_list(key_name_expression("name"))
-        condition = similar_name_filter(Subquery(key_name), F("key_name"))
-        address = record.email
-    elif record.is_open or not (Note.objects.about(record).exists() or Task.objects.about(record).exists()):
+        key_name = Subquery(Prospect.objects.filter(pk=record.pk).values_list(key_name_expression("name")))
+        condition = _same_organisation_filter(key_name, record.email, user)
+        if record.application:
+            condition |= _applicant_filter(record.application, user)
+    elif record.is_open or not _has_notes_or_tasks(record):
         return []
     elif record.member:
         # Earlier versions left the application's own notes behind at the admission.
         return [record.member]
     else:
-        condition = similar_name_filter(Value(record.key_name), F("key_name")) | same_code_filter(record)
-        address = record.contact_email
+        condition = _applicant_filter(record, user)
+    members = Member.objects.public()
+    # Former members are left out, because she may keep a card in order to win one back.
+    if works_on(user, DeskArea.MEMBERS):
+        members = Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+    return list(members.filter(condition).distinct())
+
+
+def _applicant_filter(application: Application, user: Account) -> Q:
+    name = key_name_expression(Value(application.name))
+    return same_code_filter(application) | _same_organisation_filter(name, application.contact_email, user)
+
+
+def _same_organisation_filter(key_name: Combinable, address: str, user: Account) -> Q:
+    """Return a filter for the members that have this address, or whose name has this one or is a part of it."""
+    condition = similar_name_filter(key_name, F("key_name"), MEMBER_NAME_THRESHOLD)
+    condition |= similar_name_filter(key_name_expression("name"), key_name, MEMBER_NAME_THRESHOLD)
     if address:
-        for field in _address_fields_for(user):
-            condition |= Q(**{f"{field}__iexact": address})
-    return list(_current_members_for(user).filter(condition).distinct())
+        condition |= Q(email__iexact=address)
+    # For other staff, a card would otherwise tell whose a private address is.
+    if address and works_on(user, DeskArea.MEMBERS):
+        condition |= Q(contact_email__iexact=address) | Q(representatives__user__email__iexact=address)
+    return condition

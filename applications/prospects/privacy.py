@@ -9,7 +9,6 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Prospect
-from cluster_portal.base.database import lock_table
 from cluster_portal.desk.models import Task
 from cluster_portal.operations.retention import Rule
 from members.models import User
@@ -29,7 +28,6 @@ def _describe_erasure(user: User) -> list[str]:
 @transaction.atomic
 def _delete_prospects(prospects: QuerySet[Prospect]) -> int:
     """Wait for the notes that are being saved and select again, so that none is orphaned or overlooked."""
-    lock_table(Prospect)
     list(prospects.select_for_update(of=("self",)).values_list("pk"))
     _total, by_model = prospects.delete()
     return by_model.get(Prospect._meta.label, 0)

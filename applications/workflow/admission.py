@@ -12,7 +12,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Status
-from applications.prospects.moving import move_notes_and_tasks
+from applications.prospects.moving import move_notes_and_tasks, records_moved_at_admission
 from applications.questions.member_hooks import why_cannot_change_founder_status
 from applications.terms import Progress, amount_to_ask, may_have_paid, papers_stage_at_admission
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
@@ -98,7 +98,7 @@ def admit(
         _replace_representatives(member, application)
     if application.areas.exists() or not application.received_on:
         member.areas.set(application.areas.all())
-    move_notes_and_tasks([application, *application.prospects.all()], member)
+    move_notes_and_tasks(records_moved_at_admission(application), member)
     has_fee = will_get_notice(application, first_fees, paid)
     first_fees.charge()
     if paid:

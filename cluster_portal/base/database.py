@@ -66,6 +66,12 @@ def lock_table(model: type[models.Model]) -> None:
         cursor.execute(f"LOCK TABLE {connection.ops.quote_name(model._meta.db_table)} IN SHARE ROW EXCLUSIVE MODE")
 
 
+def lock_name(name: str) -> None:
+    """Wait for the other transactions that have locked this name. It blocks no table, and lasts until the commit."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_advisory_xact_lock(hashtext(%s))", [name])
+
+
 def lock_for_share(rows: models.QuerySet[Any]) -> bool:
     """Lock the rows with FOR KEY SHARE and return whether there are any.
 

@@ -72,11 +72,13 @@ class ApplicationStep(Step[Application]):
 
     def why_stale(self) -> str:
         """Return an error message that lists what happened to the application after the page was opened."""
-        seen_count = parse_pk(Application, self.data.get("seen", ""))
+        seen_count = parse_pk(Application, self.data.get("seen", "").partition(" ")[0])
         descriptions = []
         if seen_count:
             for event in self.happened[seen_count:]:
                 descriptions.append(": ".join(filter(None, (event.what, event.text))))
+        if not descriptions:
+            return str(self.stale)
         message = _(
             "While this page was open, the application changed: “%(what)s”. Your action was not carried out. If it"
             " still applies, confirm it again."

@@ -5,9 +5,9 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
-from applications.models import Prospect
+from applications.models import Application, Prospect
 from applications.prospects.privacy import RULE, erase_address
-from applications.workflow import admission
+from applications.workflow import admission, joining
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.navigation import Subject
 from members.desk.merging import merge_members
@@ -95,3 +95,29 @@ def test_no_note_moves_to_a_member_that_is_being_merged_away(desk, card, coordin
     refused = after(lambda: merge_members(kept, member, {}, coordinator), lambda: desk.post(address))
     assert refused.context["obstacles"]
     assert Note.objects.get().record == card
+
+
+@pytest.mark.parametrize("is_note_first", [True, False])
+def test_a_note_is_moved_by_a_merge_or_refused(coordinator, note_saver, is_note_first):
+    member = factories.member("Alfa")
+    kept = factories.member("Kita")
+    if is_note_first:
+        after(note_saver(member), lambda: merge_members(kept, member, {}, coordinator))
+        assert Note.objects.get().record == kept
+    else:
+        after(lambda: merge_members(kept, member, {}, coordinator), note_saver(member))
+        assert not Note.objects.exists()
+
+
+@pytest.mark.parametrize("step", ["move", "link"])
+def test_a_step_of_a_card_waits_for_an_erasure_without_a_deadlock(desk, applicant, step):
+    card = factories.prospect(email=applicant.email)
+    joining.withdraw(factories.submitted(applicant), applicant)
+    address = f"{page_of(card)}{step}/?member={factories.member(card.name).pk}"
+    typed = filled_in(desk.get(address))
+    answer = after(
+        lambda: list(Application.objects.select_for_update()),
+        lambda: desk.post(address, typed),
+        then=lambda: anonymise(applicant),
+    )
+    assert answer.status_code == 404

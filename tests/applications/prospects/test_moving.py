@@ -20,7 +20,6 @@ from tests.support.forms import filled_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 LIST = "/admin/applications/prospect/"
-MARK = "Galbūt jau narys"
 
 
 def page_of(record) -> str:
@@ -108,6 +107,7 @@ def test_an_ended_application_and_its_card_move_together(desk, card, applicant, 
     member = factories.member(card.name, company_code=application.company_code)
     assert proposals(desk, application) + proposals(desk, card) == []
     closing.close(application, coordinator, "member")
+    assert desk.get(page_of(card)).text.count("Domisi stendu.") == 2
     confirm_proposal(desk, card if starts_from_card else application)
     assert holders() == {member}
     assert Prospect.objects.get().has_joined
@@ -121,18 +121,16 @@ def test_an_ended_application_and_its_card_move_together(desk, card, applicant, 
         ({"name": "Kita", "contact_email": "Mantas@stakles.lt"}, True, False),
         ({"name": "Šešupės staklės", "status": "suspended"}, True, False),
         ({"name": "Šešupės staklės", "status": "former"}, False, False),
+        ({"name": "Šešupės"}, True, True),
         ({"name": "Nemuno staklės"}, False, False),
+        ({"name": "Šešupės baldai"}, False, False),
     ],
 )
-def test_a_card_and_its_row_propose_a_member_by_what_the_reader_may_know(
-    desk, card, fields, with_members, without_members
-):
+def test_a_card_proposes_a_member_by_what_the_reader_may_know(desk, card, fields, with_members, without_members):
     factories.member(**fields)
-    factories.prospect("Be adreso")
     colleague = browser_of(factories.person(is_staff=True, desk_areas=["applications"]))
     for client, is_proposed in ((desk, with_members), (colleague, without_members)):
         assert len(proposals(client, card)) == is_proposed
-        assert client.get(LIST).text.count(MARK) == is_proposed
 
 
 def test_a_representatives_address_tells_nothing_to_a_colleague_without_members(desk, card):
@@ -184,3 +182,33 @@ def test_a_card_is_open_again_if_its_member_was_a_mistake_and_leads_to_its_notes
     assert reverse("admin:desk_note_add") in page
     assert page_of(member) in page
     assert "Domisi stendu." in desk.get(page_of(member)).text
+    right = factories.member(card.name)
+    confirm_proposal(desk, card)
+    assert holders() == {right}
+
+
+def test_a_card_proposes_the_member_that_has_the_code_of_its_closed_application(desk, card, applicant, coordinator):
+    application = factories.submitted(applicant, name="Kitoks vardas", contact_email=card.email)
+    member = factories.member("Trečias", company_code=application.company_code)
+    closing.close(application, coordinator, "member")
+    confirm_proposal(desk, card)
+    assert holders() == {member}
+
+
+def test_the_admission_announces_and_moves_the_notes_of_an_earlier_application(desk, applicant, coordinator, founders):
+    first = factories.submitted(applicant)
+    write_about(first, coordinator)
+    joining.withdraw(first, applicant)
+    second = factories.approved(applicant, coordinator, founders, company_code=first.company_code)
+    assert f"{first.reference} bus perkeltos" in desk.get(url(second, "admit")).text
+    member = admission.admit(second, coordinator).member
+    assert holders() == {member}
+
+
+def test_a_card_that_is_linked_while_the_preview_is_open_is_shown_before_its_notes_move(desk, application, card):
+    typed = filled_in(desk.get(url(application, "admit")), "seen")
+    Prospect.objects.update(application=application)
+    refused = desk.post(url(application, "admit"), typed)
+    assert holders() == {card}
+    assert card.name in refused.text
+    assert desk.post(url(application, "admit"), filled_in(refused, "seen")).status_code == 302
