@@ -168,7 +168,7 @@ def open_tasks_assigned_to(person: Account) -> models.QuerySet:
 def orphaned_tasks(person: Account) -> models.QuerySet:
     """Return the open tasks whose assignee is not current staff or has no access to the task's record.
 
-    Only the tasks that `person` may see are included.
+    Only the tasks that `person` may see are included. Unless that is a lead coordinator, they are the person's own.
     """
     assignee_has_access = models.Q(content_type=None, assignee__in=staff_with_access().order_by().values("pk"))
     for content_type in permitted_content_types(person):
@@ -176,7 +176,10 @@ def orphaned_tasks(person: Account) -> models.QuerySet:
         assignee_has_access |= models.Q(
             content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
         )
-    return _visible_open_tasks(person).exclude(assignee_has_access)
+    orphaned = _visible_open_tasks(person).exclude(assignee_has_access)
+    if is_lead_coordinator(person):
+        return orphaned
+    return orphaned.filter(author=person.pk)
 
 
 def changeable_tasks(person: Account) -> models.QuerySet:
@@ -184,10 +187,9 @@ def changeable_tasks(person: Account) -> models.QuerySet:
     if person.is_superuser:
         return Task.objects.all()
     allowed = models.Q(author=person.pk) | models.Q(author__successor=person.pk) | models.Q(assignee=person.pk)
-    # Everybody who sees an orphaned task is asked to reassign it. Whoever finishes it instead can undo that.
-    allowed |= models.Q(pk__in=orphaned_tasks(person)) | models.Q(done_by=person.pk)
     if is_lead_coordinator(person):
-        allowed |= models.Q(author=None)
+        # She is asked to reassign an orphaned task. If she finishes it instead, she can undo that.
+        allowed |= models.Q(author=None) | models.Q(pk__in=orphaned_tasks(person)) | models.Q(done_by=person.pk)
     return Task.objects.filter(allowed)
 
 

@@ -128,13 +128,19 @@ def test_a_lead_coordinator_stands_in_for_a_missing_author(task, coordinator):
     assert save(coordinator, task, text="Parašyti").status_code == 302
 
 
-def test_whoever_is_offered_a_former_colleagues_task_can_finish_and_reassign_it(task):
+def test_a_former_colleagues_task_is_offered_to_its_author_and_the_lead_coordinators(task):
+    task.author = colleague()
+    task.save()
     User.objects.filter(pk=task.assignee_id).update(is_staff=False)
     writer = colleague("news")
-    assert waits(browser_of(writer))["tasks-left-behind"] == ["Paskambinti"]
-    browser_of(writer).post(url(task, "done"))
-    save(writer, task, assignee=writer.pk, due_on=localdate())
-    assert Task.objects.open().get().assignee == writer
+    assert "tasks-left-behind" not in waits(browser_of(writer))
+    assert browser_of(writer).post(url(task, "delete"), {"post": "yes"}).status_code == 403
+    assert waits(browser_of(task.author))["tasks-left-behind"] == ["Paskambinti"]
+    lead = factories.person(is_staff=True)
+    assert waits(browser_of(lead))["tasks-left-behind"] == ["Paskambinti"]
+    browser_of(lead).post(url(task, "done"))
+    save(lead, task, assignee=lead.pk, due_on=localdate())
+    assert Task.objects.open().get().assignee == lead
 
 
 def test_a_successor_manages_the_tasks_that_the_predecessor_gave(task, coordinator):
