@@ -2,15 +2,12 @@
 
 from django.db import migrations
 
-# The record of a change is deleted after 180 days. But an account's first address was its primary one.
+# Only the record of a change, which is kept for 180 days, tells such an address from a spare one.
 REMOVE = """
     DELETE FROM account_emailaddress AS former
-    USING account_emailaddress AS present
-    WHERE present.user_id = former.user_id AND present."primary" AND NOT former."primary" AND (
-        former.id = (SELECT min(id) FROM account_emailaddress WHERE user_id = former.user_id) OR EXISTS (
-            SELECT FROM members_accountchange
-            WHERE user_id = former.user_id AND what = 'email_changed' AND lower(old_address) = lower(former.email)
-        )
+    WHERE NOT former."primary" AND EXISTS (
+        SELECT FROM members_accountchange
+        WHERE user_id = former.user_id AND what = 'email_changed' AND lower(old_address) = lower(former.email)
     )
 """
 
