@@ -11,6 +11,7 @@ from news.events import registering
 from news.events.desk.steps import describe_unreachable_people, registration_recipients
 from news.events.desk.validation import warnings_after_change
 from news.models import Post
+from news.permissions import may_email_all_members
 
 
 def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
@@ -45,6 +46,10 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
 
 
 def lead_to_inviting(request: HttpRequest, post: Post) -> None:
-    message = gettext("The event is now for other members, and not all of them have been invited.")
+    message = gettext("You have changed who the event is for. Some of these members have not been invited yet.")
+    if not may_email_all_members(request.user):
+        advice = gettext("Only a colleague who works on the members can email all of them.")
+        messages.warning(request, f"{message} {advice}")
+        return
     url = reverse("admin:news_post_invite", args=[post.pk])
     messages.warning(request, format_html('{} <a href="{}">{}</a>', message, url, gettext("Send the invitation")))

@@ -18,6 +18,7 @@ from news.mail.missed_invitations import resend_missed_invitations
 from news.models import Post, Registration
 from news.tasks import mail_new_posts
 from tests.support import factories
+from tests.support.clients import browser_of
 from tests.support.clock import in_days
 from tests.support.desk_pages import overview_url
 from tests.support.forms import filled_in
@@ -289,6 +290,15 @@ def test_changing_the_group_after_the_invitations_leads_to_inviting_the_others(d
     invited = desk.post(address, filled_in(desk.get(address), "seen"), follow=True)
     assert emailed(event) == ["alfa", "beta", "gama"]
     assert invited.context["main_action"] is None
+
+
+def test_a_colleague_who_cannot_invite_the_new_group_is_told_who_can(desk, group, members):
+    event = factories.event(status="draft", invited_area=group)
+    publish(desk, event)
+    OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
+    saved = edit(browser_of(factories.person(is_staff=True, desk_areas=["news"])), event, invited_area="")
+    assert "Dar ne visi jie pakviesti." in saved.text
+    assert html.fromstring(saved.text).xpath("//div[@class='messages']//a") == []
 
 
 @pytest.mark.parametrize("status", ["draft", "published"])
