@@ -1,10 +1,9 @@
 """Moves the notes and tasks of prospects and applications to the member that the organisation has become."""
 
 from collections.abc import Sequence
-from itertools import product
 
 from django.contrib.contenttypes.models import ContentType
-from django.db.models import F, Model, Q, Subquery, Value
+from django.db.models import F, Q, Subquery, Value
 from django.db.models.expressions import Combinable
 from django.utils.translation import gettext as _
 
@@ -22,15 +21,16 @@ MEMBER_NAME_THRESHOLD = 0.75
 
 def move_notes_and_tasks(records: Sequence[Application | Prospect], member: Member) -> None:
     """The caller must keep the member from being merged or removed meanwhile."""
-    holders: list[Model] = [*records]
+    holders: list[Application | Prospect | Member] = [*records]
     for record in records:
         # A note that is being saved has a lock on its record. A later one waits, and is then refused.
         list(type(record).objects.select_for_update().filter(pk=record.pk).values_list("pk"))
         # A card's notes may have gone to a member that was entered by mistake.
         if isinstance(record, Prospect) and record.member and record.member.status == Member.Status.MISTAKE:
             holders.append(record.member)
-    for holder, model in product(holders, (Note, Task)):
-        model.objects.about(holder).update(content_type=ContentType.objects.get_for_model(Member), object_id=member.pk)
+    for holder in holders:
+        for rows in (Note.objects.about(holder), Task.objects.about(holder)):
+            rows.update(content_type=ContentType.objects.get_for_model(Member), object_id=member.pk)
 
 
 def records_moved_at_admission(application: Application) -> list[Application | Prospect]:
