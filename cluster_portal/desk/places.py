@@ -12,11 +12,11 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import translation
 from django.utils.functional import Promise
-from django.utils.html import strip_tags
 from django.utils.translation import gettext, gettext_lazy, pgettext
 
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import fold_case_and_accents
+from cluster_portal.base.text.plain import html_to_text_lines
 from cluster_portal.country.lt.search import is_filler, query_words
 from cluster_portal.country.lt.word_forms import word_pattern
 from cluster_portal.desk.guide import SECTION_TASKS, read_guide_tasks
@@ -130,5 +130,5 @@ def _list_guide_headings(menu: list[MenuSection]) -> Iterator[Place]:
 
 @lru_cache(maxsize=512)
 def _heading_place(title: str, subtitle: str, url: str, html: str) -> Place:
-    texts = ((fold_case_and_accents(title), IN_TITLE), (fold_case_and_accents(strip_tags(html)), IN_TEXT))
+    texts = ((fold_case_and_accents(title), IN_TITLE), (fold_case_and_accents(html_to_text_lines(html)), IN_TEXT))
     return Place(title, subtitle, url, "circle-question-mark", texts)
