@@ -292,6 +292,7 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
         "Registration.email": "cancelled by events/access.py",
         "CallAnswer.email": "written to only while it acts for the member",
         "Application.contact_email": "not written to after the admission",
+        "Prospect.email": "never written to, and gives no access",
         "RollEntry.address": "only warned, without the question, and not after a removal",
         "MemberEvent.email": "history, which is never written to",
     }
