@@ -355,6 +355,8 @@ def test_tasks_of_who_has_left_wait_for_the_others(desk, coordinator):
     Task.objects.create(text="Aplankyti", assignee=coordinator, due_on=today, **about)
     assert waits(desk)["tasks-left-behind"] == ["Paskambinti", "Parašyti"]
     desk.force_login(writer)
+    assert "tasks-left-behind" not in waits(desk)
+    Task.objects.update(author=writer)
     assert waits(desk)["tasks-left-behind"] == ["Paskambinti"]
 
 
