@@ -14,9 +14,6 @@ PACKAGES = ("django", "allauth", "celery", "pghistory", "typst")
 def restart_in_virtualenv() -> None:
     """Run the same command with the Python that `make run` has set up, or say how to get it."""
     python = VENV / "bin" / "python"
-    # Only the installer writes this file. Its virtualenv loses its packages when Python is replaced.
-    if (VENV / "complete").exists():
-        sys.exit("The portal's packages are missing: run deploy/install again.")
     if not (VENV / "run.stamp").exists():
         sys.exit(
             "The portal's packages are not installed yet: run `pip install -r requirements.txt` in a virtualenv, "

@@ -1,5 +1,5 @@
 """The installer and the `portal` command for production servers.
 
-They run on Debian's Python, 3.11 or newer, before the portal's own Python is found and its packages are installed. So
-they use only the standard library, and those modules of the portal that say that they need nothing else.
+Both start on Debian's Python, 3.11 or newer, which has no packages. So they use only the standard library, and those
+modules of the portal that say that they need nothing else. `installation` and `mail_check` run on the portal's Python.
 """

@@ -1,4 +1,4 @@
-"""The `deploy/install` command, which sets the portal up on a bare Debian server.
+"""The steps that set the portal up on a bare Debian server. They run on the portal's own Python.
 
 Every step keeps what already exists, so the command is safe to run again.
 """
@@ -11,13 +11,14 @@ import subprocess
 import sys
 import tempfile
 import tomllib
-from argparse import ArgumentParser, Namespace, RawDescriptionHelpFormatter
+from argparse import Namespace
 from contextlib import suppress
 from pathlib import Path
 
-from cluster_portal.base.admitting_body import BODIES, FOUNDERS
-from deploy import checks, debian, releases
+from cluster_portal.base.admitting_body import FOUNDERS
+from deploy import debian, releases
 from deploy.commands import STDIN
+from deploy.mail_check import read_and_test_mail_settings
 from deploy.processes import install_units, manual_start_commands
 from deploy.server import (
     BACKUPS,
@@ -25,19 +26,16 @@ from deploy.server import (
     DATA_DIR,
     ENVIRONMENT_FILE,
     HOME,
-    PORT,
     SITE,
     Refusal,
     installation_lock,
-    must_be_root,
     run,
-    run_and_exit_on_refusal,
     say,
     symlink_atomically,
 )
+from deploy.starting import CLONE
 
-CLONE = Path(__file__).resolve().parents[1]
-PACKAGES = ("git", "postgresql", "redis-server", "nginx", "openssl", "ca-certificates")
+PACKAGES = ("git", "postgresql", "redis-server", "nginx", "openssl", "ca-certificates", "age")
 CERTIFICATE = Path("/etc/ssl/cluster-portal")
 COMMAND = Path("/usr/local/bin/portal")
 # This file exists on a server that was installed with --new. No later run loads the default cluster there.
@@ -47,63 +45,16 @@ WHICH_CLUSTER = """Which cluster is this portal for? This cannot be changed late
   1. Your own cluster, which its coordinator enters in a browser (the same as --new)
   2. {default}, with its founders
 Type 1 or 2: """
-EPILOG = """
-the file for --smtp-file says how the portal sends mail:
-  HOST=mail.example.org
-  PORT=587
-  USER=portal@example.org
-  PASSWORD=…
-  FROM=Klasteris <portal@example.org>     (if it is not USER)
-
-for Microsoft 365, these take the place of PASSWORD (see docs/email.md):
-  TENANT=…
-  CLIENT_ID=…
-  CLIENT_SECRET=…
-  TOKEN_URL=https://…                     (if it is not Microsoft's)
-
-Nothing is changed where a check fails, and nothing that is there already is overwritten.
-"""
-
-
-def main() -> None:
-    parser = ArgumentParser(
-        "deploy/install",
-        description="Installs the portal on this server (Debian 12 or 13) and prints the coordinator's way in.",
-        epilog=EPILOG,
-        formatter_class=RawDescriptionHelpFormatter,
-    )
-    parser.add_argument("--host", required=True, type=str.lower, help="the portal's name in the internet")
-    parser.add_argument("--coordinator", required=True, metavar="ADDRESS", help="who sets up a portal without staff")
-    parser.add_argument("--smtp-file", required=True, type=Path, metavar="FILE", help="the mail server: see below")
-    start = parser.add_mutually_exclusive_group()
-    start.add_argument(
-        "--new", action="store_true", help="start empty: the coordinator enters the cluster in a browser"
-    )
-    start.add_argument("--cluster", type=Path, metavar="FILE.toml", help="another cluster's data (docs/identity.md)")
-    parser.add_argument("--admitting-body", choices=BODIES, help="who admits members until the coordinator chooses")
-    parser.add_argument("--self-signed", action="store_true", help="do not ask Let's Encrypt for a certificate")
-    parser.add_argument("--no-systemd", action="store_true", help="say how to start the processes instead")
-    options = parser.parse_args()
-    run_and_exit_on_refusal(lambda: install(options))
 
 
 def install(options: Namespace) -> None:
-    """Check this server and the options, and then install the portal with PostgreSQL, Redis and nginx.
+    """Check the cluster's file and the mail server, and then install the portal with PostgreSQL, Redis and nginx.
 
     What already exists is kept. Raise Refusal if a check or a step fails. At the end, say who has access and exit.
     """
-    must_be_root("deploy/install …")
-    os.umask(0o022)
-    checks.check_system(options.no_systemd)
-    run(CLONE / "deploy/python")
-    checks.validate_host_and_email(options.host, options.coordinator)
-    checks.check_environment(options.host)
-    checks.check_admitting_body(options.admitting_body)
-    checks.check_ports(80, 443, PORT)
-    checks.check_redis(6379)
     if options.cluster:
-        checks.check_cluster_file(options.cluster)
-    mail = checks.read_and_test_mail_settings(options.smtp_file, options.host)
+        check_cluster_file(options.cluster)
+    mail = read_and_test_mail_settings(options.smtp_file, options.host)
     starts_empty = options.new or (not options.cluster and ask_whether_cluster_is_new())
     with installation_lock():
         if starts_empty:
@@ -114,9 +65,7 @@ def install(options: Namespace) -> None:
         make_database()
         write_environment(options.host, mail, options.admitting_body or FOUNDERS)
         releases.ensure_bare_repository(CLONE)
-        if CURRENT.exists():
-            releases.link_virtualenv(CURRENT.resolve())
-        else:
+        if not CURRENT.exists():
             # The clone may have newer commits than it had during an earlier, failed installation.
             releases.git("fetch", "--quiet", CLONE, "HEAD")
             commit = run("git", "-C", CLONE, "rev-parse", "HEAD").strip()
@@ -129,6 +78,20 @@ def install(options: Namespace) -> None:
             install_units()
         put_behind_nginx(options.host, options.coordinator, options.self_signed)
     _create_coordinator_and_exit(options)
+
+
+def check_cluster_file(file: Path) -> None:
+    """Raise Refusal unless the file with the cluster's initial data is readable TOML.
+
+    The portal validates the contents later, when it loads the file.
+    """
+    try:
+        tomllib.loads(file.read_text("utf-8-sig"))
+    except UnicodeDecodeError as error:
+        line = error.object[: error.start].count(b"\n") + 1
+        raise Refusal(f"Line {line} of the cluster’s file is in another encoding. Save it as UTF-8.") from None
+    except (OSError, ValueError) as error:
+        raise Refusal(f"The cluster’s file cannot be read: {error}. Correct it.") from None
 
 
 def ask_whether_cluster_is_new() -> bool:
@@ -318,7 +281,7 @@ def _create_coordinator_and_exit(options: Namespace) -> None:
     """
     if options.no_systemd:
         say(f"Start these processes, and keep them running:\n{manual_start_commands()}")
-        say("Let “portal backup” run each night. “portal doctor” says how the portal is, once it runs.")
+        say("Let “portal backup” and “portal offsite copy” run each night. “portal doctor” says how the portal is.")
     else:
         subprocess.run(["portal", "doctor"])
     say("\nThe backups stay on this server until you follow “Keep copies off the server” in docs/operations.md.")

@@ -4,7 +4,6 @@ import hashlib
 import re
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 from deploy.server import CURRENT, HOME, Refusal, run, say, symlink_atomically
@@ -62,10 +61,7 @@ def make_release(commit: str) -> Path:
     match = re.search(r'__version__ = "(.+)"', git("show", f"{commit}:cluster_portal/__init__.py"))
     version = match[1] if match else "0"
     folder = RELEASES / f"{version}-{commit[:10]}"
-    if folder.exists():
-        # A release that was rolled back may be older than the server's Python.
-        link_virtualenv(folder)
-    else:
+    if not folder.exists():
         say(f"Making the release {folder.name} …")
         temporary = folder.with_name(f"{folder.name}.new")
         shutil.rmtree(temporary, ignore_errors=True)
@@ -80,28 +76,32 @@ def make_release(commit: str) -> Path:
 
 
 def link_virtualenv(release: Path) -> None:
-    """Point the release's `.venv` link at a virtualenv with its dependencies, building that first if necessary.
-
-    A Debian upgrade leads to a new one, because the releases before 2.0.0 run on Debian's Python.
-    """
-    symlink_atomically(release / ".venv", _build_virtualenv(release / "deploy"))
+    """Point the release's `.venv` link at a virtualenv with its dependencies, building that first if necessary."""
+    symlink_atomically(release / ".venv", build_virtualenv(release))
 
 
-def _build_virtualenv(deploy: Path) -> Path:
-    """Build the virtualenv for a release's `deploy` folder, unless it already exists, and return its path.
+def has_working_virtualenv(release: Path) -> bool:
+    python = release / ".venv/bin/python"
+    return python.exists() and subprocess.run([python, "-Ic", "import django"], capture_output=True).returncode == 0
 
-    Releases share a virtualenv if their lock file, their build script and the version of Debian's Python are the same.
-    """
-    wanted = hashlib.sha256(str(sys.version_info[:2]).encode())
+
+def virtualenv_folder(code: Path) -> Path:
+    """Return the place of the virtualenv for a release or a clone. Those that need the same one share it."""
+    wanted = hashlib.sha256()
     for file in ("requirements.lock", "environment"):
-        wanted.update((deploy / file).read_bytes())
-    folder = ENVIRONMENTS / wanted.hexdigest()[:16]
+        wanted.update((code / "deploy" / file).read_bytes())
+    return ENVIRONMENTS / wanted.hexdigest()[:16]
+
+
+def build_virtualenv(code: Path) -> Path:
+    """Build the virtualenv for a release or a clone, unless it already exists, and return its path."""
+    folder = virtualenv_folder(code)
     # A virtualenv cannot be built under a temporary name, because its scripts contain its path. This marker file is
     # written last instead.
     complete = folder / "complete"
     if not complete.exists():
-        say("Installing its packages (about a minute) …")
-        run(deploy / "environment", folder)
+        say("Installing Python and the packages (about two minutes) …")
+        run(code / "deploy/environment", folder)
         complete.touch()
     return folder
 

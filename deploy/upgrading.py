@@ -203,9 +203,10 @@ def rollback(yes: bool, identity: str) -> None:
             f"{release.name} does not work on the tables as they are now. “{rollback_command(backup)}” restores"
             f" {backup}: what has come to the portal since then is lost."
         )
-    # Debian may have replaced Python since that release served. A failure must come before anything is stopped.
+    # Releases up to 2.0.0 use a Python that may have been replaced since. A failure must come before anything stops.
     try:
-        releases.link_virtualenv(release)
+        if not releases.has_working_virtualenv(release):
+            releases.link_virtualenv(release)
     except Refusal as failure:
         raise Refusal(f"{failure}\nThe packages of {release.name} cannot be installed. Nothing was changed.") from None
     restore_options = []

@@ -1,6 +1,6 @@
 """SMTP connections that log in with a password or a token, and report the server's own reason for a refusal.
 
-The installer uses this module too, so it must import nothing but the standard library and `oauth.py`.
+The installer uses this module too, before Django has any settings.
 """
 
 import smtplib
@@ -9,6 +9,11 @@ from base64 import b64encode
 from ipaddress import ip_address
 
 from cluster_portal.mail.oauth import LOOPBACK, TokenRefused
+
+CERTIFICATE_ADVICE = (
+    "have the mail server’s certificate corrected; a private authority’s own certificate needs the extension keyUsage,"
+    " and must be added with “update-ca-certificates”"
+)
 
 
 class MailConnection(smtplib.SMTP):

@@ -1,7 +1,6 @@
 """Recognises why Microsoft 365 lets no email through, and says what the server's administrator can do about it.
 
-The installer uses this module too, so it must import nothing but the standard library and `oauth.py`. The desk tells
-the coordinator the same in `templates/admin/mail/cause.html`.
+The desk tells the coordinator the same in `templates/admin/mail/cause.html`.
 """
 
 import re

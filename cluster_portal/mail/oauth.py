@@ -1,7 +1,5 @@
 """Fetches the token with which the portal logs in to Microsoft 365 (OAuth 2.0 client credentials, RFC 6749, 4.4).
 
-The installer uses this module too, so it must import nothing but the standard library.
-
 The token is kept only in memory, so that no backup holds one.
 """
 

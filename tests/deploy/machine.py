@@ -9,9 +9,9 @@ import shutil
 import signal
 import socket
 import subprocess
-import sysconfig
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -34,11 +34,8 @@ def lacking() -> str:
     missing = [name for name in programs if not shutil.which(name, path=PATH)]
     if missing:
         return f"not installed: {', '.join(missing)} (CI=1 make packages)"
-    python = subprocess.run([Path(__file__).parents[2] / "deploy/python"], capture_output=True, text=True)
-    if python.returncode:
-        return python.stderr.strip()
-    if not python.stdout.strip().endswith(sysconfig.get_python_version()):
-        return "the tests’ packages are for another Python than a server’s"
+    if not (python := shutil.which("python3.15", path=PATH)) or Path(python).resolve().is_relative_to("/root"):
+        return "version 2.0.0 needs /usr/local/bin/python3.15, installed outside the home folders"
     return ""
 
 
@@ -64,14 +61,20 @@ class Machine:
             [*inside, *command], text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
         )
 
+    def call_in_network[T](self, function: Callable[[], T]) -> T:
+        """Call a function of this process in the container's network. The threads that it starts stay there."""
+        with open(f"/proc/{self.init}/ns/net") as network, ThreadPoolExecutor(1) as thread:
+            thread.submit(os.setns, network, os.CLONE_NEWNET).result()
+            return thread.submit(function).result()
+
     def log(self) -> str:
         """Return the last lines that the portal's services logged."""
         return self.start("journalctl", "--no-pager", "--lines=60", "--unit=portal-*").communicate()[0]
 
-    def run(self, *command: str, status: int = 0) -> str:
+    def run(self, *command: str, status: int = 0, typed: str = "") -> str:
         """Run a command, assert that it exits with `status`, and return its output."""
         process = self.start(*command)
-        said, _nothing = process.communicate()
+        said, _nothing = process.communicate(typed)
         assert process.returncode == status, said + self.log()
         return said
 

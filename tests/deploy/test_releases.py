@@ -5,7 +5,6 @@ import subprocess
 import sys
 from gettext import GNUTranslations
 from pathlib import Path
-from types import SimpleNamespace
 
 import polib
 import pytest
@@ -13,6 +12,7 @@ import pytest
 from cluster_portal.base import admitting_body, catalogues
 from deploy import releases, server
 from deploy.server import Refusal
+from tests import lock_python
 from tests.deploy.drill import git
 
 LARGE = 100_000  # This is a size in bytes.
@@ -78,13 +78,9 @@ def test_a_full_disk_leaves_no_release_that_is_half_there(home, commit):
     assert (home / "releases" / name / "large.txt").stat().st_size == LARGE
 
 
-def test_a_release_gets_its_packages_again_when_debian_has_brought_another_python(commit, monkeypatch):
-    release = releases.make_release(commit)
-    before = (release / ".venv").resolve()
-    monkeypatch.setattr(releases, "sys", SimpleNamespace(version_info=(3, 99)))
-    assert releases.make_release(commit) == release
-    assert (release / ".venv").resolve() != before
-    assert (release / ".venv/bin/python").exists()
+@pytest.mark.lint
+def test_another_python_gets_another_virtualenv():
+    assert lock_python.SCRIPT.read_text() == lock_python.script_with_checksum(), "`make lock` renews the checksum"
 
 
 def test_what_nobody_goes_back_to_is_deleted(home):

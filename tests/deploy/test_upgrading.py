@@ -19,6 +19,7 @@ from deploy.server import Refusal, symlink_atomically
 
 OLD = "1.0-aaaaaaaaaa"
 NEW = "1.1-bbbbbbbbbb"
+OUTDATED = "for-an-earlier-python"
 USUAL = processes.WEB, *processes.WORK
 
 
@@ -87,7 +88,10 @@ class Server:
             case [script, folder] if script.endswith("/environment"):
                 if self.fault == "environment":
                     return 1, ""
-                Path(folder).mkdir()
+                Path(folder, "bin").mkdir(parents=True)
+                Path(folder, "bin/python").touch()
+            case [python, "-Ic", "import django"]:
+                return int(Path(python).resolve().parents[1].name == OUTDATED), ""
             case [portal, "migrate", *options]:
                 if "--while-serving" in options and not self.old_code_works and self.tables != NEW:
                     return upgrading.MUST_PAUSE, ""
@@ -220,13 +224,12 @@ def test_a_rollback_in_trouble_is_run_again(what, old_code_works, yes, new_serve
 
 
 @pytest.mark.parametrize("old_code_works", [True, False])
-def test_after_a_debian_upgrade_a_rollback_builds_its_virtualenv_or_changes_nothing(
-    old_code_works, new_server, monkeypatch
-):
+def test_after_a_debian_upgrade_a_rollback_builds_its_virtualenv_or_changes_nothing(old_code_works, new_server):
     server = new_server(old_code_works)
     upgrading.upgrade("main", False, False)
-    outdated = (releases.RELEASES / OLD / ".venv").resolve()
-    monkeypatch.setattr(releases, "sys", SimpleNamespace(version_info=(3, 99)))
+    link = releases.RELEASES / OLD / ".venv"
+    outdated = link.resolve().rename(releases.ENVIRONMENTS / OUTDATED)
+    symlink_atomically(link, outdated)
 
     server.fault = "environment"
     with pytest.raises(Refusal, match="Nothing was changed"):

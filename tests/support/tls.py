@@ -1,6 +1,7 @@
-"""A self-signed certificate for the servers that tests start."""
+"""Certificates for the servers that tests start."""
 
 import ssl
+import subprocess
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
@@ -24,3 +25,14 @@ def certified(folder: Path, days: int) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
     return context
+
+
+def certify_by_private_authority(folder: Path, *authority_options: str) -> None:
+    """Write `authority.crt`, and `server.crt` and `server.key` for 127.0.0.1, as an administrator would."""
+    request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc"]
+    authority = ["-subj", "/CN=Authority", "-keyout", "authority.key", "-out", "authority.crt", *authority_options]
+    server = ["-subj", "/CN=Mail", "-keyout", "server.key", "-out", "server.crt"]
+    signing = ["-CA", "authority.crt", "-CAkey", "authority.key"]
+    extensions = ["-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
+    subprocess.run([*request, *authority], cwd=folder, check=True, capture_output=True)
+    subprocess.run([*request, *server, *signing, *extensions], cwd=folder, check=True, capture_output=True)

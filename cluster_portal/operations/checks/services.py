@@ -15,6 +15,7 @@ from redis.exceptions import RedisError
 
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.mail.backend import EmailBackend
+from cluster_portal.mail.connection import CERTIFICATE_ADVICE
 from cluster_portal.mail.delivery import is_sending_configured
 from cluster_portal.mail.microsoft_errors import cause_of
 from cluster_portal.mail.smtp import close, describe_connection_error
@@ -74,6 +75,9 @@ def _smtp_failure_finding(place: str, error: Exception) -> Finding:
             "or ask the provider to allow this mailbox to log in by SMTP with a password"
         )
         return fault_finding(found, remedy)
+    if isinstance(error, ssl.SSLCertVerificationError):
+        found = f"the certificate of {place} is not trusted: {error.verify_message}"
+        return fault_finding(found, f"check the server’s name in EMAIL_URL, or {CERTIFICATE_ADVICE}")
     # smtplib reports a timeout as a disconnection, with the TimeoutError as its context.
     if isinstance(error.__context__ or error, TimeoutError):
         found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"

@@ -9,7 +9,7 @@ from cluster_portal.mail import backend, connection, delivery, oauth
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Stoppage
 from cluster_portal.operations.checks import background_work, services
 from cluster_portal.operations.checks.finding import State
-from deploy import checks
+from deploy import mail_check
 from deploy.server import Refusal
 from tests.support.mail.microsoft import MAILBOX, SECRET, TOKEN, http, microsoft_servers
 from tests.support.mail.sink import desk_alarm, queued, state
@@ -53,7 +53,7 @@ def install(settings, tmp_path):
         }
         file = tmp_path / "smtp.env"
         file.write_text("".join(f"{name}={value}\n" for name, value in details.items()))
-        return checks.read_and_test_mail_settings(file)
+        return mail_check.read_and_test_mail_settings(file)
 
     return check
 

@@ -1,5 +1,6 @@
 """Tests that the installer, the doctor and the desk show why an SMTP log-in failed, but never the password."""
 
+import ssl
 from base64 import b64encode
 
 import pytest
@@ -8,10 +9,11 @@ from aiosmtpd.smtp import AuthResult
 from cluster_portal.mail import delivery
 from cluster_portal.mail.models import Stoppage
 from cluster_portal.operations.checks import services
-from deploy import checks
+from deploy import mail_check
 from deploy.server import Refusal
 from tests.support.mail.sink import queued
 from tests.support.processes import MailServer
+from tests.support.tls import certify_by_private_authority
 
 PASSWORD = "slaptas-2027"
 ENCODED = b64encode(f"\0portal\0{PASSWORD}".encode()).decode()
@@ -43,7 +45,7 @@ def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, s
     queued()
     try:
         with pytest.raises(Refusal) as installer:
-            checks.check_smtp_login("127.0.0.1", server.port, "portal", PASSWORD, tmp_path / "smtp.env")
+            mail_check.check_smtp_login("127.0.0.1", server.port, "portal", PASSWORD, tmp_path / "smtp.env")
         doctor = services.mail_server()
         delivery.deliver_due()
     finally:
@@ -71,5 +73,29 @@ def test_the_portal_and_the_installer_greet_with_the_sites_host(sink, settings, 
     delivery.deliver_due()
     file = tmp_path / "smtp.env"
     file.write_text(f"HOST=127.0.0.1\nPORT={settings.EMAIL_PORT}\nFROM=portal@example.org\n")
-    checks.read_and_test_mail_settings(file, host.strip("[]"))
+    mail_check.read_and_test_mail_settings(file, host.strip("[]"))
     assert sink.greetings == [greeting, greeting]
+
+
+@pytest.mark.django_db
+def test_a_private_authority_without_a_key_usage_is_named_as_the_cause(settings, tmp_path, monkeypatch):
+    certify_by_private_authority(tmp_path)
+    monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "authority.crt"))
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "server.crt", tmp_path / "server.key")
+    server = MailServer(None)
+    server.SMTP_kwargs |= {"tls_context": context}
+    server.start()
+    settings.EMAIL_URL = f"smtp+tls://127.0.0.1:{server.port}"
+    settings.EMAIL_HOST = "127.0.0.1"
+    settings.EMAIL_PORT = server.port
+    settings.EMAIL_USE_TLS = True
+    try:
+        with pytest.raises(Refusal) as installer:
+            mail_check.check_smtp_login("127.0.0.1", server.port, "", "", tmp_path / "smtp.env")
+        doctor = services.mail_server()
+    finally:
+        server.stop(no_assert=True)
+    for said in (str(installer.value), f"{doctor.found} {doctor.remedy}"):
+        assert f"certificate of 127.0.0.1:{server.port} is not trusted: CA cert does not include key usage" in said
+        assert "port" not in said.replace(str(tmp_path), "").lower()
