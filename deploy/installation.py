@@ -284,7 +284,8 @@ def _create_coordinator_and_exit(options: Namespace) -> None:
         say("Let “portal backup” and “portal offsite copy” run each night. “portal doctor” says how the portal is.")
     else:
         subprocess.run(["portal", "doctor"])
-    say("\nThe backups stay on this server until you follow “Keep copies off the server” in docs/operations.md.")
+    if run_sql("SELECT count(copied_at) FROM operations_offsitecopy", database="portal") == "0\n":
+        say("\nThe backups would be lost with this server. To keep copies elsewhere, run: portal offsite setup")
     say(f"\nThe portal is at https://{options.host}/")
     # A later run often repeats the first command, whose coordinator may have handed over since.
     sys.exit(subprocess.run(["portal", "create-coordinator", "--if-no-staff", options.coordinator]).returncode)
