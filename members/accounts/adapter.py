@@ -14,9 +14,11 @@ from allauth.account.adapter import DefaultAccountAdapter
 from allauth.account.authentication import get_authentication_records
 from allauth.account.models import EmailAddress
 from allauth.core.exceptions import ReauthenticationRequired
+from allauth.core.internal.httpkit import clean_client_ip
 from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth.models import AnonymousUser
+from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.urls import reverse, translate_url
@@ -24,6 +26,7 @@ from django.utils import translation
 from django.utils.crypto import get_random_string
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.requests.proxies import read_client_ip
 from cluster_portal.base.requests.rate_limits import count_email_and_check_limits
 from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.base.text.cleaning import clean_email_address
@@ -48,6 +51,12 @@ TO_OWNERS = {f"account/email/{name}" for name in ("login_code", "password_reset_
 
 
 class AccountAdapter(DefaultAccountAdapter):
+    def get_client_ip(self, request: HttpRequest) -> str:
+        """Replace allauth's method, which fails if X-Forwarded-For has fewer entries than there are trusted proxies."""
+        if address := clean_client_ip(read_client_ip(request.META)):
+            return address
+        raise PermissionDenied("The client has no valid IP address.")
+
     def send_mail(self, template_prefix: str, email: str, context: dict[str, Any]) -> None:
         """Queue the email in the recipient's language, or in the active language if they have no account.
 

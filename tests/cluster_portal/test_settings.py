@@ -210,6 +210,8 @@ def test_every_cookie_under_https_is_this_hosts_alone(monkeypatch, settings, cli
         (1, "203.0.113.7", "203.0.113.7"),
         (1, "10.9.9.9, 203.0.113.7", "203.0.113.7"),  # The client forged the first IP address.
         (2, "10.9.9.9, 203.0.113.7, 198.51.100.4", "203.0.113.7"),
+        (2, "203.0.113.7", "203.0.113.7"),  # The installer's nginx replaces the header.
+        (3, "10.9.9.9, 203.0.113.7", "203.0.113.7"),  # The client went round two proxies, and forged an address.
         (1, "2001:db8::7", "2001:db8::7"),
     ],
 )
