@@ -14,7 +14,6 @@ from applications.models import Application, Question, Status, Subject
 from applications.questions.turnout import email_turnout
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
-from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding
 from cluster_portal.operations.metrics import Gauge
@@ -31,7 +30,7 @@ def close_due_ballots() -> int:
 @shared_task
 def remind_voters() -> int:
     """Send the due reminders to voters and the turnout to staff. Return on how many ballots voters were reminded."""
-    count = run_verb_on_each(balloting.remind_voters, _subjects_in_voting())
+    count = run_verb_on_each(balloting.remind_voters, subjects_in_voting())
     email_turnout()
     return count
 
@@ -42,7 +41,7 @@ def call_new_voters() -> int:
 
     Return the number of ballots for which such emails were queued.
     """
-    return run_verb_on_each(balloting.call_new_voters, _subjects_in_voting())
+    return run_verb_on_each(balloting.call_new_voters, subjects_in_voting())
 
 
 @shared_task
@@ -51,7 +50,7 @@ def remind_applicants() -> int:
     return run_verb_on_each(joining.remind_applicant, Application.objects.exclude(answer_by=None))
 
 
-def _subjects_in_voting() -> list[Subject]:
+def subjects_in_voting() -> list[Subject]:
     return [*Application.objects.filter(status=Status.VOTING), *Question.objects.filter(status=Question.Status.VOTING)]
 
 
@@ -103,20 +102,3 @@ def ballots() -> Finding:
 
 
 OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.", _count_overdue_ballots)
-
-
-def _subjects_with_interrupted_ballot() -> list[Subject]:
-    return [subject for subject in _subjects_in_voting() if balloting.votes_lost_since(subject.ballot)]
-
-
-def extend_interrupted_ballots() -> None:
-    """Extend the ballots that may have lost votes in a restore. An error is not caught, so the portal stays paused."""
-    for subject in _subjects_with_interrupted_ballot():
-        balloting.extend_after_restore(subject, None, require_not_none(balloting.votes_lost_since(subject.ballot)))
-
-
-# A label and a counter for what resuming a restored portal does to ballots.
-WHILE_QUIET = (
-    "Ballots that may have lost votes, which are extended and whose voters are asked to vote again",
-    lambda: len(_subjects_with_interrupted_ballot()),
-)

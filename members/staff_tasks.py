@@ -13,10 +13,11 @@ from cluster_portal.desk.permissions import staff_with_access
 TEXT_LENGTH = 300
 
 
-def add_task(record: Model, message: str | Promise, values: Mapping[str, object], *areas: str) -> None:
+def add_task(record: Model | None, message: str | Promise, values: Mapping[str, object], *areas: str) -> None:
     """Give this task about the record to everybody who works on all of these areas, unless they have it already."""
+    tasks = Task.objects.about(record) if record else Task.objects.all()
     for person in staff_with_access(*areas):
         with translation.override(person.language):
             text = shorten(str(message) % values, TEXT_LENGTH)
-        if not Task.objects.about(record).open().filter(assignee=person, text=text).exists():
+        if not tasks.open().filter(assignee=person, text=text).exists():
             Task.objects.create(record=record, text=text, due_on=timezone.localdate(), assignee=person)

@@ -210,6 +210,14 @@ def cancel_question(question: Question, by: User, reason: str) -> Question:
     return question
 
 
+@verb(Actor.CLOCK, sources=(Status.VOTING,), targets=(Status.CLOSED,), subjects=(Question,))
+def cancel_after_restore(question: Question, by: None, reason: str) -> None:
+    """Cancel a vote whose end was lost. Nobody is emailed, because the members would take its result to be void."""
+    _save_cancellation(question, reason)
+    emails.recall_emails(question, *emails.ABOUT_OPEN_VOTE)
+    question.roll.all().delete()
+
+
 def _save_cancellation(question: Question, reason: str) -> None:
     reason = require_non_blank_text(reason, _("Write the reason; those who vote will read it."))
     save_fields(question, status=Question.Status.CANCELLED, cancellation_reason=reason)

@@ -12,8 +12,8 @@ from cluster_portal.desk.permissions import DeskArea, staff_with_access
 TEXTS = (
     _(
         "The portal was set back to a backup (%(moment)s), and everything later was lost. Repeat what you and your"
-        " colleagues did since. Start with removals and erasures of people, and changes of events. Enter payments"
-        " before you send notices or reminders."
+        " colleagues did since. Start with removals of people, erasures that are still missing, and changes of events."
+        " Enter payments before you send notices or reminders."
     ),
     _(
         "Tell members, applicants and guests that the portal was set back (%(moment)s). They must repeat later votes,"
@@ -21,9 +21,9 @@ TEXTS = (
         " and passwords. Nobody needs to pay twice."
     ),
     _(
-        "Check the votes. Those open in the backup (%(moment)s) were extended, and can end differently. If a written"
-        " vote had already ended, cancel it and give its result as the reason. Ask the founders to vote on"
-        " applications again. Open later votes again."
+        "Check the votes. Those that were open in the backup (%(moment)s) and are still open were extended, and can end"
+        " differently. Cancel any that you had already cancelled. Ask the founders to vote on applications again. Open"
+        " later votes again."
     ),
 )
 

@@ -1,6 +1,7 @@
 """Resuming a restored portal, which sends no emails and runs no tasks until then."""
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from datetime import timedelta
 
 from django.db import transaction
@@ -11,14 +12,31 @@ from cluster_portal.base.models import RestoredCopy
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.operations.backup.desk_tasks import assign_tasks_after_restore
+from cluster_portal.operations.backup.replaced import ReplacedDatabase
 
 SUBJECTS_SHOWN = 10
 # After this long, nobody is waiting any more for a log-in code or link that they asked for.
 URGENT_EMAIL_LIFETIME = timedelta(minutes=10)
-# Scheduled work that has piled up during the pause, as (label, function that counts it). `contents.py` registers it.
-OVERDUE: list[tuple[str, Callable[[], int]]] = []
-# These make up for what was lost since the backup, before any task runs. `contents.py` registers them too.
-REPAIRS: list[Callable[[], None]] = []
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """The sources of what happened after the backup. `ask` puts a yes-or-no question to the administrator."""
+
+    databases: list[ReplacedDatabase]
+    ask: Callable[[str], bool]
+
+
+@dataclass(frozen=True)
+class Repair:
+    """A change that makes up for something lost since the backup. `run` may return a warning for the administrator."""
+
+    description: str
+    run: Callable[[], str | None]
+
+
+# These find the repairs, and change nothing. `contents.py` registers them.
+PLANNERS: list[Callable[[Evidence], list[Repair]]] = []
 
 
 class HeldMail:
@@ -38,8 +56,8 @@ class HeldMail:
         self.after_backup = others.filter(created_at__gt=copy.backed_up_at)
 
 
-def describe_backlog(copy: RestoredCopy) -> list[str]:
-    """Return lines of text that list the emails and the scheduled work waiting for the restored portal to resume."""
+def describe_backlog(copy: RestoredCopy, repairs: list[Repair]) -> list[str]:
+    """Return lines of text that list the emails and the repairs waiting for the restored portal to resume."""
     held = HeldMail(copy)
     return [
         f"Emails that waited when the backup was made, and have probably been sent since: {held.before_backup.count()}",
@@ -47,7 +65,7 @@ def describe_backlog(copy: RestoredCopy) -> list[str]:
         f"Emails written since: {held.after_backup.count()}",
         *frequent_subjects(held.after_backup),
         f"Codes and links that people no longer wait for, and that are discarded: {held.expired.count()}",
-        *(f"{label}: {count()}" for label, count in OVERDUE),
+        *(repair.description for repair in repairs),
     ]
 
 
@@ -61,8 +79,8 @@ def frequent_subjects(mails: QuerySet[OutgoingMail]) -> list[str]:
 
 
 @transaction.atomic
-def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
-    """End the pause of a restored portal, so that it sends emails and runs tasks again.
+def resume(copy: RestoredCopy, repairs: list[Repair], discard_backed_up_emails: bool) -> list[str]:
+    """End the pause of a restored portal, so that it sends emails and runs tasks again. Return the repairs' warnings.
 
     Expired log-in codes and links are always discarded. Emails that were already queued when the backup was made are
     discarded only on request.
@@ -71,8 +89,11 @@ def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
     if discard_backed_up_emails:
         outbox.discard(held.before_backup)
     outbox.discard(held.expired)
-    for repair in REPAIRS:
-        repair()
     assign_tasks_after_restore(copy.backed_up_at)
+    warnings = []
+    for repair in repairs:
+        if warning := repair.run():
+            warnings.append(warning)
     copy.delete()
     outbox.trigger_delivery_on_commit()
+    return warnings

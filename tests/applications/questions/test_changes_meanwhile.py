@@ -1,6 +1,7 @@
 """Tests of members and people who leave, are merged or are erased during and after a written vote."""
 
 from datetime import timedelta
+from io import StringIO
 
 import pytest
 from django.core.management import call_command
@@ -171,12 +172,13 @@ def test_calls_expire_at_the_deadline_even_if_the_vote_is_not_counted_yet(coordi
     assert emails(question, "please_vote").expired().count() == 2
 
 
-def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator, clock):
+def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator, clock, monkeypatch):
     member = member_with_owner()
     question = opened(coordinator)
     clock.set_to(question.ballot.closes_at + timedelta(days=3))
     mark_database_as_restored(question.ballot.opened_at, is_drill=False)
-    call_command("resume", "--yes", "--discard-mail")
+    monkeypatch.setattr("sys.stdin", StringIO("n\ny\n"))
+    call_command("resume", "--discard-mail")
     assert tasks.close_due_ballots() == 0
     question.ballot.refresh_from_db()
     assert question.ballot.last_day == in_days(7)
