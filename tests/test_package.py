@@ -24,8 +24,6 @@ def install(folder: Path) -> Path:
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", folder], check=True)
     (packages,) = folder.glob("lib/python3*/site-packages")
     (packages / "needed.pth").write_text(sysconfig.get_path("purelib"))
-    # The target does not exist if installed packages provide the servers.
-    (folder / "servers").symlink_to(Path(sys.prefix, "servers"))
     source = folder / "source"
     subprocess.run([sys.executable, "-m", "hatchling", "build", "-t", "sdist", "-d", source], cwd=ROOT, check=True)
     pip = [sys.executable, "-m", "pip", "--python", folder / "bin" / "python", "install", "--quiet"]
@@ -67,6 +65,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         portal.kill()
         portal.communicate()
     assert left_after(data) == []
+    assert not (home / ".cache/cluster-portal").exists()
 
     portal = supervisor("-m", "cluster_portal.local_services", "run", **environment(data, PORT=str(port)))
     try:

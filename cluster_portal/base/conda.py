@@ -59,6 +59,8 @@ if __name__ == "__main__":
     try:
         asyncio.run(install(options.folder.absolute(), options.specs, options.lock))
     except (GatewayError, InstallerError, SolverError, OSError) as error:
-        sys.exit(f"The download from conda-forge failed: {error}")
+        # rattler lists a chain of causes, and the last one says what is wrong.
+        cause = str(error).rpartition("Caused by: ")[2].strip()
+        sys.exit(f"The download from conda-forge failed: {cause}")
     except KeyboardInterrupt:
         sys.exit(130)

@@ -9,7 +9,8 @@ from typing import Self, TextIO
 
 from cluster_portal.local_services.folder import lock, read_state, update_state
 from cluster_portal.local_services.postgres import database_url, is_ready, socket_dir, start_postgres
-from cluster_portal.local_services.processes import Child, find_server_binary, port_is_free, stop, wait_until
+from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
+from cluster_portal.local_services.programs import find_server_binary
 
 
 class BackingServices:

@@ -15,7 +15,7 @@ from cluster_portal.local_services.folder import (
     update_state,
 )
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
-from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.programs import PROGRAMS
 from cluster_portal.local_services.trial import holds_trial
 
 DEFAULT_PORT = "8000"
@@ -100,4 +100,4 @@ def use_local_environment() -> None:
         if name in environment and not os.environ.get(name):
             os.environ[name] = environment[name]
     # Backups need a pg_dump and pg_restore of the same version as the server.
-    os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}{os.pathsep}{find_server_binary('postgres').parent}"
+    os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}{os.pathsep}{PROGRAMS}"

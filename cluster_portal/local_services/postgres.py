@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import IO
 
 from cluster_portal.local_services.folder import LocalServiceError, reset_command
-from cluster_portal.local_services.processes import Child, find_server_binary
+from cluster_portal.local_services.processes import Child
+from cluster_portal.local_services.programs import find_server_binary
 
 # This is the name of both the database and the role that owns it.
 DATABASE = "cluster_portal"

@@ -15,7 +15,7 @@ import django
 from django.core.files.base import ContentFile
 
 from cluster_portal.local_services.folder import ROOT
-from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.programs import find_server_binary
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
 

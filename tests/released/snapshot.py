@@ -15,7 +15,7 @@ from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
 from cluster_portal.local_services.backing import BackingServices
-from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.programs import find_server_binary
 from cluster_portal.operations.snapshot import SNAPSHOT
 
 # These lines of a dump are commands for psql, settings that would outlast the transaction or that older servers lack,

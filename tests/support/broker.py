@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import redis
 
-from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.programs import find_server_binary
 from tests.support.processes import eventually, free_port
 
 REFUSALS = ("out of memory", "read-only", "full disk")

@@ -18,7 +18,7 @@ from django.test import override_settings
 from applications.models import Attachment
 from cluster_portal.base.database import override_connection_settings
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
-from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.programs import find_server_binary
 from cluster_portal.operations import seals
 from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from members.vocabulary.loading import load_vocabulary

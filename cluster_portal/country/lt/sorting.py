@@ -52,7 +52,7 @@ def sort_key_field(source: str, passed_over: Collection[str] = ()) -> GeneratedF
 def sort_key_expression(source: str, passed_over: Collection[str] = ()) -> Func:
     """Return the SQL expression of `sort_key_field`. To order a query by it, give it the "C" collation.
 
-    The key reproduces ICU's lt-x-icu order under the "C" collation, because the embedded PostgreSQL server lacks ICU.
+    The key reproduces ICU's lt-x-icu order under the "C" collation, because a database may lack ICU's collations.
     Base letters are compared first, and letters of other alphabets sort like their unaccented forms. Diacritics and
     ignored words only break ties: the key ends with the lower-case text, after a separator that sorts before every
     letter.
