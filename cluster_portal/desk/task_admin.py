@@ -1,10 +1,11 @@
 """The admin of the staff's tasks, and their rows on the start page."""
 
 from datetime import timedelta
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.auth import get_user_model
 from django.db import models
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -18,7 +19,7 @@ from django.views.decorators.http import require_POST
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.filters import OpenByDefaultFilter
-from cluster_portal.desk.models import Snooze, Task
+from cluster_portal.desk.models import Note, Snooze, Task
 from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.notes import (
     AboutAdmin,
@@ -43,9 +44,19 @@ class TaskForm(AboutForm):
         model = Task
         fields = ("text", "due_on", "assignee")
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        # An orphaned task can be finished without finding it a new assignee.
+        if "_done" in self.data and self.data.get("assignee") in ("", str(self.instance.assignee_id)):
+            field = cast(forms.ModelChoiceField, self.fields["assignee"])
+            field.queryset = get_user_model().objects.filter(pk=self.instance.assignee_id)
+            field.disabled = True
+
     def clean(self) -> dict[str, Any]:
         """Check that the assignee has access to the record that the task concerns."""
         cleaned = super().clean()
+        if self.fields["assignee"].disabled:
+            return cleaned
         assignee = cleaned.get("assignee")
         content_type = self.instance.content_type
         if assignee and content_type and content_type not in permitted_content_types(assignee):
@@ -134,17 +145,29 @@ class TaskAdmin(AboutAdmin):
             self.log_change(request, obj, gettext_noop("A task was reopened."))
         super().save_model(request, obj, form, change)
 
+    def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> None:
+        # The message is empty if "Done" has sent the form without an edit.
+        if message:
+            super().log_change(request, obj, message)
+
+    def response_change(self, request: HttpRequest, obj: Task, post_url_continue: str | None = None) -> HttpResponse:
+        if "_done" in request.POST:
+            return self._finish(request, obj)
+        return super().response_change(request, obj)
+
     def get_urls(self) -> list[URLPattern]:
         return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
 
     @method_decorator(require_POST)
     def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Mark the task as done and log that, then redirect to its record's page or to the start page.
+        self.lock(str(pk))
+        return self._finish(request, self.get_editable_or_404(request, pk))
+
+    def _finish(self, request: HttpRequest, task: Task) -> HttpResponse:
+        """Mark the locked task as done and log that, then redirect to its record's page or to the start page.
 
         If it is done already, only tell the user who did it.
         """
-        self.lock(str(pk))
-        task = self.get_editable_or_404(request, pk)
         if task.done_at:
             messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
         else:

@@ -1,10 +1,12 @@
 """Tests of the desk's start page (pending items, their age and snoozing), its search and its navigation."""
 
+import re
 from datetime import timedelta
 from typing import Any
 
 import pytest
 from django.contrib import admin
+from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 from django.utils import timezone
@@ -22,6 +24,7 @@ from members.models import Member, User
 from news.models import Post
 from tests.support import factories
 from tests.support.desk_pages import HOUSEKEEPING, shown, waits
+from tests.support.forms import filled_in
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -325,11 +328,32 @@ def test_a_task_about_nothing_is_done_on_its_own_page(desk, coordinator):
     task = Task.objects.create(text="Paskambinti", assignee=coordinator, due_on=timezone.localdate())
     page = reverse("admin:desk_task_change", args=[task.pk])
     assert f'href="{page}"' in desk.get("/admin/").content.decode()
-    done = reverse("admin:desk_task_done", args=[task.pk])
-    assert f'action="{done}"' in desk.get(page).content.decode()
-    assert desk.post(done).url == "/admin/"
-    assert "tasks" not in waits(desk)
-    assert f'action="{done}"' not in desk.get(page).content.decode()
+    form = desk.get(page)
+    # Enter in a field presses the form's first button.
+    assert re.findall(r'name="(_save|_done)"', markup(form)) == ["_save", "_done"]
+    assert desk.post(page, filled_in(form, "text") | {"text": "Paskambinti Onai", "_done": ""}).url == "/admin/"
+    assert Task.objects.values_list("text", "done_by").get() == ("Paskambinti Onai", coordinator.pk)
+    assert 'name="_done"' not in markup(desk.get(page))
+
+
+def test_done_keeps_a_refused_edit_on_the_page_and_the_task_open(desk, coordinator):
+    task = Task.objects.create(text="Paskambinti", assignee=coordinator, due_on=timezone.localdate())
+    page = reverse("admin:desk_task_change", args=[task.pk])
+    refused = desk.post(page, filled_in(desk.get(page), "text") | {"text": "Parašyti", "due_on": "", "_done": ""})
+    assert filled_in(refused, "text")["text"].strip() == "Parašyti"
+    assert 'name="_done"' in markup(refused)
+    assert Task.objects.get().done_at is None
+
+
+@pytest.mark.parametrize("is_staff", [False, True])
+def test_an_orphaned_task_is_done_without_a_new_assignee(desk, coordinator, is_staff):
+    about = {"content_type": ContentType.objects.get_for_model(Member), "object_id": factories.member("Alfa").pk}
+    former = factories.person(is_staff=is_staff, desk_areas=["news"])
+    task = Task.objects.create(text="Paskambinti", assignee=former, due_on=timezone.localdate(), **about)
+    page = reverse("admin:desk_task_change", args=[task.pk])
+    desk.post(page, filled_in(desk.get(page), "text") | {"_done": ""})
+    assert Task.objects.values_list("assignee", "done_by").get() == (former.pk, coordinator.pk)
+    assert [entry.change_message for entry in LogEntry.objects.all()] == ["A task was done."]
 
 
 def test_what_was_seen_and_done_waits_again_when_it_happens_again(desk, coordinator):
