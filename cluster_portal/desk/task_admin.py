@@ -145,7 +145,7 @@ class TaskAdmin(AboutAdmin):
             self.log_change(request, obj, gettext_noop("A task was reopened."))
         super().save_model(request, obj, form, change)
 
-    def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> None:
+    def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
         # The message is empty if "Done" has sent the form without an edit.
         if message:
             super().log_change(request, obj, message)
