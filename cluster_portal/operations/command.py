@@ -19,9 +19,14 @@ class ServerCommand(BaseCommand):
         try:
             return super().execute(*args, **options)
         except (DatabaseError, OSError, NoStorage, BotoCoreError, ClientError) as error:
-            first_line = str(error.__cause__ or error).strip().partition("\n")[0] or repr(error)
-            reason = re.sub(r"^\[Errno \d+\] ", "", first_line).removesuffix(".")
+            reason = describe_failure(error)
             raise CommandError(f"It failed, and nothing is lost: {reason}. Try again once that is solved.") from error
+
+
+def describe_failure(error: Exception) -> str:
+    """Return the cause in one line, without a full stop."""
+    first_line = str(error.__cause__ or error).strip().partition("\n")[0] or repr(error)
+    return re.sub(r"^\[Errno \d+\] ", "", first_line).removesuffix(".")
 
 
 def check_readable(file: Path, own_folder: Path) -> None:

@@ -85,6 +85,20 @@ class Backup(models.Model):
         return timezone.now() - self.made_at > self.LATE
 
 
+class OffsiteCopy(models.Model):
+    """The only row says how the copies off the server are doing (see `backup/offsite.py`)."""
+
+    LATE = timedelta(days=2)
+
+    tried_at = models.DateTimeField(auto_now=True)
+    copied_at = models.DateTimeField(null=True)
+    # This is the cause if the last attempt failed.
+    failure = models.TextField(blank=True)
+
+    def __str__(self) -> str:
+        return self.failure or str(self.copied_at)
+
+
 class Heartbeat(models.Model):
     """The time at which Celery's beat or worker process last reported that it is running (see `heartbeats.py`)."""
 

@@ -29,7 +29,14 @@ from tests.support.fees import factories as fees
 from tests.support.storages import storages_in
 
 # Backup and restore write to these tables themselves, so comparisons skip them.
-OF_OPERATIONS = {"operations_backup", "operations_heartbeat", "base_restoredcopy", "base_numberfloor", "public_mark"}
+OF_OPERATIONS = {
+    "operations_backup",
+    "operations_heartbeat",
+    "operations_offsitecopy",
+    "base_restoredcopy",
+    "base_numberfloor",
+    "public_mark",
+}
 
 
 def state() -> dict[str, str]:

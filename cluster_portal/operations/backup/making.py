@@ -6,7 +6,7 @@ The archive is written under a temporary name, read back and verified, and only 
 import fcntl
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from datetime import date, datetime, timedelta
 from io import BytesIO
@@ -25,6 +25,7 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.backup import database
 from cluster_portal.operations.backup.archive import (
     DUMP,
+    KEYS,
     TRIAL_MARKER,
     ArchiveWriter,
     open_archive_for_reading,
@@ -36,7 +37,7 @@ from cluster_portal.operations.backup.files import referenced_file_paths, upload
 from cluster_portal.operations.models import Backup
 
 NAME = "portal-%Y-%m-%d-%H%M%S.tar"
-NAME_PATTERN = re.compile(r"portal-(\d{4}-\d\d-\d\d-\d{6})\.tar(?:\.age)?")
+NAME_PATTERN = re.compile(r"portal-\d{4}-\d\d-\d\d-\d{6}\.tar(?:\.age)?")
 # The newest backup of a day or week is kept for this many of the most recent days and weeks that have one.
 DAILY_BACKUPS_KEPT = 7
 WEEKLY_BACKUPS_KEPT = 4
@@ -80,9 +81,9 @@ def make_backup_and_prune(folder: Path, recipient: str = "") -> tuple[Backup, se
 
         is_apart = folder.stat().st_dev != settings.DATA_DIR.stat().st_dev
         backup = Backup.objects.create(made_at=now, path=str(path), size=path.stat().st_size, is_apart=is_apart)
-        for old in expired_backups(folder, now):
-            old.unlink()
-            Backup.objects.filter(path=str(old)).delete()
+        for old in expired_backups(os.listdir(folder), now):
+            (folder / old).unlink()
+            Backup.objects.filter(path=str(folder / old)).delete()
     return backup, lost
 
 
@@ -99,7 +100,7 @@ def folder_lock(folder: Path) -> Iterator[None]:
         os.close(lock)
 
 
-def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]:
+def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes], secret_keys: str = "") -> set[str]:
     """Write a backup to `file`, encrypted with the `age` program, and return the paths of missing uploads.
 
     `recipient` is the public key to encrypt for. Its private key is not on this machine. So the backup is also
@@ -112,10 +113,10 @@ def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes]) -> 
     command = ["age", "--recipient", recipient, "--recipient", throwaway_recipient]
     with running_subprocess(command, stdin=PIPE, stdout=file) as age:
         # The unencrypted dump must not touch the backup folder, which may be on another machine.
-        return write_archive(require_not_none(age.stdin), temporary_folder=settings.DATA_DIR)
+        return write_archive(require_not_none(age.stdin), settings.DATA_DIR, secret_keys)
 
 
-def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
+def write_archive(target: IO[bytes], temporary_folder: Path, secret_keys: str = "") -> set[str]:
     """Write the uploads, the database dump and the manifest, and return the paths of the uploads that are missing.
 
     The portal keeps running meanwhile, so this works in rounds. Each round takes a new database snapshot and adds the
@@ -124,6 +125,8 @@ def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
     """
     lost: set[str] = set()
     with open_archive_for_writing(target) as archive:
+        if secret_keys:
+            archive.add(KEYS, BytesIO(secret_keys.encode()))
         while True:
             with transaction.atomic(), connection.cursor() as cursor:
                 # All queries of this round see the same snapshot, whatever others write.
@@ -170,21 +173,21 @@ def add_database(archive: ArchiveWriter, snapshot: str, made_at: datetime, tempo
     )
 
 
-def expired_backups(folder: Path, now: datetime) -> list[Path]:
-    """Return the backup files in the folder that are old enough to be deleted.
+def time_in_name(name: str) -> datetime:
+    return timezone.make_aware(datetime.strptime(name.removesuffix(".age"), NAME))
+
+
+def expired_backups(names: Iterable[str], now: datetime) -> list[str]:
+    """Return those of the file names that belong to backups which are old enough to be deleted.
 
     The newest backup of each of the last DAILY_BACKUPS_KEPT days and WEEKLY_BACKUPS_KEPT weeks that have a backup
     stays. So do all backups of the last 24 hours, because a failed upgrade may have to go back to one of them.
     """
-    paths_by_time: dict[datetime, Path] = {}
-    for path in folder.iterdir():
-        if match := NAME_PATTERN.fullmatch(path.name):
-            made_at = datetime.strptime(match[1], "%Y-%m-%d-%H%M%S").replace(tzinfo=now.tzinfo)
-            paths_by_time[made_at] = path
+    names_by_time = {time_in_name(name): name for name in names if NAME_PATTERN.fullmatch(name)}
 
     newest_of_day: dict[date, datetime] = {}
     newest_of_week: dict[tuple[int, int], datetime] = {}
-    for made_at in sorted(paths_by_time, reverse=True):
+    for made_at in sorted(names_by_time, reverse=True):
         newest_of_day.setdefault(made_at.date(), made_at)
         newest_of_week.setdefault((made_at.isocalendar().year, made_at.isocalendar().week), made_at)
     daily = list(newest_of_day.values())[:DAILY_BACKUPS_KEPT]
@@ -192,5 +195,5 @@ def expired_backups(folder: Path, now: datetime) -> list[Path]:
 
     to_keep = {*daily, *weekly}
     return [
-        path for made_at, path in paths_by_time.items() if made_at not in to_keep and now - made_at > timedelta(days=1)
+        name for made_at, name in names_by_time.items() if made_at not in to_keep and now - made_at > timedelta(days=1)
     ]

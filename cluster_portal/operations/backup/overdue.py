@@ -1,14 +1,15 @@
-"""Whether a live portal has gone too long without its first backup."""
+"""Whether a live portal has gone too long without its first backup, or without a copy off the server."""
 
 from datetime import timedelta
 
 from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.contrib.auth.base_user import AbstractBaseUser
-from django.db.models import Exists, QuerySet
+from django.db.models import Exists, Q, QuerySet
 from django.utils import timezone
 
-from cluster_portal.operations.models import Backup
+from cluster_portal.base.models import RestoredCopy
+from cluster_portal.operations.models import Backup, OffsiteCopy
 
 FIRST_BACKUP_DUE_AFTER = timedelta(days=2)
 
@@ -26,3 +27,9 @@ def first_account_if_never_backed_up() -> QuerySet[AbstractBaseUser]:
     return accounts.filter(
         ~Exists(Backup.objects.all()), pk__in=oldest, date_joined__lt=timezone.now() - FIRST_BACKUP_DUE_AFTER
     )
+
+
+def failed_or_late_copy() -> QuerySet[OffsiteCopy]:
+    """Return a queryset of the record of the copies if it calls for a warning. A paused portal makes no copies."""
+    is_late = Q(copied_at__lt=timezone.now() - OffsiteCopy.LATE)
+    return OffsiteCopy.objects.filter(~Q(failure="") | is_late, ~Exists(RestoredCopy.objects.all()))

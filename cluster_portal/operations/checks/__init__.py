@@ -44,6 +44,7 @@ OF_DATABASE: list[Check] = [
     background_work.worker,
     background_work.mail,
     background_work.backup,
+    background_work.offsite,
     keys.encryption_keys,
     history.roles,
     history.guards,

@@ -4,16 +4,18 @@ from collections.abc import Callable
 from datetime import timedelta
 from functools import wraps
 
+from django.conf import settings
 from django.utils import timezone
 
+from cluster_portal.base.locality import is_local_site
 from cluster_portal.base.restored import restored_copy, resume_command
 from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
-from cluster_portal.operations.backup.overdue import first_account_if_never_backed_up
+from cluster_portal.operations.backup.overdue import failed_or_late_copy, first_account_if_never_backed_up
 from cluster_portal.operations.checks.finding import Finding, State, fault_finding, ok_finding, warning_finding
-from cluster_portal.operations.models import Backup
+from cluster_portal.operations.models import Backup, OffsiteCopy
 
 # An email that has been due for longer than these gives a warning and a fault.
 EMAIL_DELAY_WARNING = timedelta(minutes=10)
@@ -123,6 +125,25 @@ def backup() -> Finding:
     if last.is_late:
         return fault_finding(found, remedy)
     return ok_finding(found, remedy)
+
+
+def offsite() -> Finding:
+    """Check that copies leave the server. This is never a fault, which would hold up an upgrade."""
+    if restored_copy():
+        return ok_finding("a restored portal makes no copies until it is resumed")
+    last = OffsiteCopy.objects.first()
+    if last and last.failure:
+        remedy = "solve that and run “portal offsite copy”; “portal offsite setup” takes new credentials"
+        return warning_finding(f"the last attempt failed: {last.failure}", remedy)
+    if last and last.copied_at:
+        found = f"the last copy left the server {format_age(timezone.now() - last.copied_at)} ago"
+        if failed_or_late_copy().exists():
+            return warning_finding(found, "run “portal offsite copy”, or check the program that fetches the backups")
+        return ok_finding(found)
+    if settings.DEMO or settings.TRIAL or is_local_site():
+        return ok_finding("a demo, a trial or a local portal needs no copies")
+    remedy = "run “portal offsite setup”; if another program copies them, let it end with “portal offsite done”"
+    return warning_finding("the backups do not leave this server, and would be lost with it", remedy)
 
 
 def format_age(age: timedelta) -> str:

@@ -8,7 +8,7 @@ from django.template.defaultfilters import filesizeformat
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import StaffReads
-from cluster_portal.operations.models import Backup
+from cluster_portal.operations.models import Backup, OffsiteCopy
 
 
 @admin.register(Backup)
@@ -26,7 +26,8 @@ class BackupAdmin(StaffReads):
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Show the list of backups. The template gets the latest one as `last`, and warns if it is too old."""
         last = Backup.objects.order_by("made_at").last()
-        return super().changelist_view(request, {"last": last, **(extra_context or {})})
+        context = {"last": last, "offsite": OffsiteCopy.objects.first(), **(extra_context or {})}
+        return super().changelist_view(request, context)
 
     @admin.display(description=_("size"), ordering="size")
     def shown_size(self, backup: Backup) -> str:

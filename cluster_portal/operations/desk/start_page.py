@@ -7,7 +7,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.rows import Source
-from cluster_portal.operations.backup.overdue import first_account_if_never_backed_up
+from cluster_portal.operations.backup.overdue import failed_or_late_copy, first_account_if_never_backed_up
 from cluster_portal.operations.models import Backup
 
 
@@ -41,6 +41,19 @@ WAITING = [
         moment="date_joined",
         row_title=_("Ask the server administrator why there are no backups"),
         describe=lambda row: gettext("If the server fails, all data will be lost"),
+        whole_list="admin:operations_backup_changelist",
+        is_done_together=True,
+        icon="triangle-alert",
+    ),
+    Source(
+        name="backups-not-copied",
+        title=_("Ask the server administrator why backups are not being copied off the server"),
+        records=lambda user: failed_or_late_copy(),
+        page="admin:operations_backup_change",
+        label=Value(""),
+        moment="tried_at",
+        row_title=_("Ask the server administrator why backups are not being copied off the server"),
+        hint=_("If the server fails, recent data will be lost"),
         whole_list="admin:operations_backup_changelist",
         is_done_together=True,
         icon="triangle-alert",

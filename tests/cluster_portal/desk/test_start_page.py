@@ -19,7 +19,7 @@ from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.desk.templatetags.components import icon
 from cluster_portal.desk.to_do import ROWS_SHOWN, ToDo
 from cluster_portal.identity.models import Identity, SecondFactor
-from cluster_portal.operations.models import Backup
+from cluster_portal.operations.models import Backup, OffsiteCopy
 from members.models import Member, User
 from news.models import Post
 from tests.support import factories
@@ -393,6 +393,16 @@ def test_backups_that_are_no_longer_made_wait_until_there_is_one(desk):
     assert "3.tar" in page.content.decode()
     Backup.objects.create(made_at=now, path="0.tar", size=1, is_apart=True)
     assert "backups-too-old" not in waits(desk)
+
+
+@pytest.mark.parametrize(("hours", "failure", "is_shown"), [(47, "", False), (49, "", True), (1, "Denied", True)])
+def test_copies_that_no_longer_leave_the_server_wait(desk, hours, failure, is_shown):
+    backups = reverse("admin:operations_backup_changelist")
+    assert "backups-not-copied" not in waits(desk)
+    assert "už serverio ribų išsaugota" not in desk.get(backups).text
+    OffsiteCopy.objects.create(copied_at=timezone.now() - timedelta(hours=hours), failure=failure)
+    assert ("backups-not-copied" in waits(desk)) == is_shown
+    assert "už serverio ribų išsaugota" in desk.get(backups).text
 
 
 def test_a_live_portal_that_never_had_a_backup_asks_for_one(desk, settings):

@@ -42,7 +42,7 @@ class Command(ServerCommand):
         # An empty STORAGE_URL means the local disk.
         url = ""
         if "bucket" in (to, old):
-            url = prompt_for_bucket_url()
+            url = prompt_for_bucket_url("STORAGE_URL of the bucket: ")
         if url == settings.STORAGE_URL:
             raise CommandError(SAME_PLACE)
         current = upload_storages()
@@ -74,12 +74,13 @@ class Command(ServerCommand):
         self.stdout.write("The old place is empty.")
 
 
-def prompt_for_bucket_url() -> str:
+def prompt_for_bucket_url(question: str) -> str:
     """Read a bucket's STORAGE_URL from standard input. Raise CommandError if it is malformed."""
-    print("STORAGE_URL of the bucket: ", end="", flush=True)
+    print(question, end="", flush=True)
     url = sys.stdin.readline().strip()
     pattern, expected_format = environment.WANTED["STORAGE_URL"]
-    if not re.fullmatch(pattern, url):
+    # Python's URL parser would refuse these characters with an error that quotes the secret.
+    if not re.fullmatch(pattern, url) or not url.isascii() or re.search(r"[\[\]].*@", url):
         raise CommandError(f"It must be {expected_format}.")
     return url
 

@@ -15,6 +15,17 @@ from cluster_portal.operations.checks.keys import encryption_keys
 from cluster_portal.operations.command import ServerCommand, check_readable
 
 
+def add_restore_options(parser: ArgumentParser) -> None:
+    parser.add_argument("--replace", action="store_true", help="although there is a portal already")
+    quiet = parser.add_mutually_exclusive_group()
+    quiet.add_argument("--drill", action="store_true", help="to practise or to look: the copy stays quiet for ever")
+    quiet.add_argument(
+        "--stood-still",
+        action="store_true",
+        help="the portal has been stopped since the backup, so nothing is lost or done twice: it goes on at once",
+    )
+
+
 class Command(ServerCommand):
     help = (
         "Puts a backup in the place of the portal. The restored portal is quiet until “resume”: it emails nobody,"
@@ -23,15 +34,8 @@ class Command(ServerCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("file", type=Path)
-        parser.add_argument("--replace", action="store_true", help="although there is a portal already")
+        add_restore_options(parser)
         parser.add_argument("--from-trial", action="store_true", help="although a trial made the backup")
-        quiet = parser.add_mutually_exclusive_group()
-        quiet.add_argument("--drill", action="store_true", help="to practise or to look: the copy stays quiet for ever")
-        quiet.add_argument(
-            "--stood-still",
-            action="store_true",
-            help="the portal has been stopped since the backup, so nothing is lost or done twice: it goes on at once",
-        )
         parser.add_argument(
             "--identity", type=Path, metavar="FILE", help="the key of an archive that `age` has encrypted"
         )

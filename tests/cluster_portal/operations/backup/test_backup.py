@@ -291,8 +291,8 @@ def test_seven_days_and_four_weeks_are_kept(tmp_path):
     for moment in made:
         (tmp_path / f"{moment:{making.NAME}}").touch()
     (tmp_path / "portal-2027-04-20-120000.tar.kept").touch()  # Someone renamed this backup to keep it.
-    for old in making.expired_backups(tmp_path, now):
-        old.unlink()
+    for old in making.expired_backups(os.listdir(tmp_path), now):
+        (tmp_path / old).unlink()
     kept = sorted((path.name[7:20] for path in tmp_path.iterdir()), reverse=True)
     assert kept == [
         "2027-05-30-12",

@@ -22,7 +22,7 @@ STAYING = {
         VoterNotice YearlyConfirmation YearlyFigures""",
     "mfa": "Authenticator",
     "news": "CallAnswer Proposal Registration",
-    "operations": "Backup Heartbeat RetentionRun Seal",
+    "operations": "Backup Heartbeat OffsiteCopy RetentionRun Seal",
     "pghistory": "Context Events",
     "sessions": "Session",
     "usersessions": "UserSession",

@@ -1,0 +1,180 @@
+"""Keeps encrypted copies of the portal in a bucket, and restores them."""
+
+import json
+import os
+import sys
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.core.management import CommandError, CommandParser, call_command
+from django.utils import timezone
+
+from cluster_portal.base.database import connect_as_table_owner
+from cluster_portal.base.restored import restored_copy
+from cluster_portal.operations.backup import offsite
+from cluster_portal.operations.backup.making import time_in_name
+from cluster_portal.operations.command import ServerCommand, describe_failure
+from cluster_portal.operations.management.commands import move_files, restore
+from cluster_portal.operations.models import OffsiteCopy
+
+# `deploy/offsite.py` creates this file, which the web server cannot read, and opens the pipe that this variable names.
+SETTINGS_FILE = Path("/etc/cluster-portal.offsite")
+KEYS_PIPE = "PORTAL_KEYS_PIPE"
+NEEDS_ROOT = "This works only on a server that the installer has set up, and as root: sudo portal offsite …"
+PAUSED = "This is a restored portal that has not been resumed, so it makes no copies."
+
+
+class Command(ServerCommand):
+    help = "Keeps encrypted copies of the portal, with its secret keys, in an S3-compatible bucket."
+
+    def add_arguments(self, parser: CommandParser) -> None:
+        actions = parser.add_subparsers(dest="action", required=True)
+        actions.add_parser("setup", help="choose the bucket, or change its credentials, and make a first copy")
+        actions.add_parser("copy", help="make a copy now, as every night")
+        restore.add_restore_options(actions.add_parser("restore", help="put a copy in the place of the portal"))
+        actions.add_parser("done", help="record that another program has copied the backups off the server")
+
+    def handle(self, *args: Any, action: str, **options: Any) -> None:
+        try:
+            with connect_as_table_owner():
+                match action:
+                    case "setup":
+                        self.set_up()
+                    case "copy":
+                        self.copy()
+                    case "restore":
+                        self.restore(options["replace"], options["drill"], options["stood_still"])
+                    case "done":
+                        self.record_other_program()
+        except KeyboardInterrupt:
+            sys.exit(130)
+
+    def set_up(self) -> None:
+        if not os.access(SETTINGS_FILE, os.W_OK):
+            raise CommandError(NEEDS_ROOT)
+        if restored_copy():
+            raise CommandError(PAUSED)
+        url = _ask_for_bucket()
+        copies = offsite.Copies(url)
+        if newest := next(iter(copies.list_sizes()), None):
+            self.stdout.write("This bucket holds copies already. If their key is lost, use an empty bucket.")
+            age_key = _ask_for_key("The key of the copies: ")
+            with copies.downloading(newest, age_key) as (file, identity):
+                theirs = offsite.list_encryption_keys(offsite.read_secret_keys(file, identity))
+            if set(theirs).isdisjoint(settings.ENCRYPTION_KEYS):
+                raise CommandError(
+                    "These are the copies of another portal, so nothing was changed. To bring that portal to this"
+                    " server, run “portal offsite restore --replace”. Otherwise use an empty bucket."
+                )
+        else:
+            age_key = offsite.make_age_key()
+            self.stdout.write("Only this key opens the copies, and the server does not keep it.")
+            self.stdout.write(f"Save it with the bucket’s URL where two people can find it:\n\n{age_key}\n")
+            if _ask_for_key("\nPaste the key from where you saved it: ") != age_key:
+                raise CommandError("That is another key, so nothing was changed. Run the command again for a new one.")
+        recipient = offsite.derive_recipient(age_key)
+        self.stdout.write("Making a copy, and fetching it back …")
+        with copies.adding(recipient) as name:
+            with copies.downloading(name, age_key) as (file, identity):
+                offsite.read_secret_keys(file, identity)
+            _save_settings(url, recipient)
+        _record(copied_at=timezone.now(), failure="")
+        self.stdout.write(f"{name} came back whole. From now on, a copy goes to the bucket every night.")
+
+    def copy(self) -> None:
+        if not _has_settings():
+            self.stdout.write("No bucket is set up for copies. “portal offsite setup” does that.")
+            return
+        if restored_copy():
+            self.stdout.write(PAUSED)
+            return
+        try:
+            saved = json.loads(SETTINGS_FILE.read_text())
+            copies = offsite.Copies(saved["url"])
+            with copies.adding(saved["recipient"]) as name:
+                self.stdout.write(f"{name} is in the bucket.")
+            _record(copied_at=timezone.now(), failure="")
+            copies.prune()
+        except Exception as error:
+            _record(failure=describe_failure(error))
+            raise
+
+    def restore(self, replace: bool, drill: bool, stood_still: bool) -> None:
+        if KEYS_PIPE not in os.environ:
+            raise CommandError(NEEDS_ROOT)
+        url = _ask_for_bucket()
+        copies = offsite.Copies(url)
+        sizes = copies.list_sizes()
+        if not sizes:
+            raise CommandError("This bucket holds no copies.")
+        age_key = _ask_for_key("The key of the copies: ")
+        name = self.ask_which(sizes)
+        self.stdout.write(f"Fetching {name} …")
+        with copies.downloading(name, age_key) as (file, identity):
+            keys = offsite.read_secret_keys(file, identity)
+            theirs = offsite.list_encryption_keys(keys)
+            if theirs[0] in settings.ENCRYPTION_KEYS:
+                # This is the same portal, and its keys may have been rotated since the copy.
+                keys = {}
+            else:
+                settings.ENCRYPTION_KEYS = theirs
+            if keys and stood_still:
+                # Tasks start at once, and sign their links with this server's key until the restart.
+                keys["SECRET_KEY_FALLBACKS"] = f"{keys['SECRET_KEY_FALLBACKS']},{settings.SECRET_KEY}".lstrip(",")
+            call_command("restore", file, identity=identity, replace=replace, drill=drill, stood_still=stood_still)
+        os.write(int(os.environ[KEYS_PIPE]), json.dumps(keys).encode())
+        if not drill:
+            _save_settings(url, offsite.derive_recipient(age_key))
+            # No copy contains the record of itself.
+            _record(copied_at=time_in_name(next(iter(sizes))), failure="")
+
+    def ask_which(self, sizes: dict[str, int]) -> str:
+        names = {str(number): name for number, name in enumerate(sizes, start=1)}
+        for number, name in names.items():
+            self.stdout.write(f"{number:>3}. {time_in_name(name):%Y-%m-%d %H:%M}  {sizes[name] / 1_000_000:.1f} MB")
+        answer = _ask("Which copy? Type its number, or press Enter for the newest: ") or "1"
+        if answer not in names:
+            raise CommandError("No copy has that number, so nothing was changed.")
+        return names[answer]
+
+    def record_other_program(self) -> None:
+        _record(copied_at=timezone.now())
+        # The other program must not hide the failures of a bucket that is still in use.
+        if not _has_settings():
+            _record(failure="")
+
+
+def _ask(question: str) -> str:
+    """Return the answer without any spaces, which come along with pasted text."""
+    try:
+        return "".join(input(question).split())
+    except EOFError:
+        raise CommandError("No answer came, so nothing was changed.") from None
+
+
+def _ask_for_key(question: str) -> str:
+    age_key = _ask(question)
+    offsite.derive_recipient(age_key)
+    return age_key
+
+
+def _ask_for_bucket() -> str:
+    url = move_files.prompt_for_bucket_url("The bucket’s URL (s3://KEY:SECRET@HOST/BUCKET): ")
+    if settings.STORAGE_URL:
+        uploads = move_files.upload_storages_at(settings.STORAGE_URL)
+        if move_files.is_same_place(move_files.upload_storages_at(url), uploads):
+            raise CommandError("That is the bucket of STORAGE_URL, which the web server can empty: use another one.")
+    return url
+
+
+def _has_settings() -> bool:
+    return SETTINGS_FILE.exists() and SETTINGS_FILE.stat().st_size > 0
+
+
+def _save_settings(url: str, recipient: str) -> None:
+    SETTINGS_FILE.write_text(json.dumps({"url": url, "recipient": recipient}))
+
+
+def _record(**fields: object) -> None:
+    OffsiteCopy.objects.update_or_create(pk=1, defaults=fields)
