@@ -279,12 +279,13 @@ def _create_coordinator_and_exit(options: Namespace) -> None:
 
     First print the results of the health checks or, without systemd, the commands that start the portal.
     """
+    findings = subprocess.run(["portal", "doctor"], stdout=subprocess.PIPE, text=True).stdout
     if options.no_systemd:
         say(f"Start these processes, and keep them running:\n{manual_start_commands()}")
         say("Let “portal backup” and “portal offsite copy” run each night. “portal doctor” says how the portal is.")
     else:
-        subprocess.run(["portal", "doctor"])
-    if run_sql("SELECT count(copied_at) FROM operations_offsitecopy", database="portal") == "0\n":
+        say(findings.rstrip())
+    if "run “portal offsite setup”" in findings:
         say("\nThe backups would be lost with this server. To keep copies elsewhere, run: portal offsite setup")
     say(f"\nThe portal is at https://{options.host}/")
     # A later run often repeats the first command, whose coordinator may have handed over since.
