@@ -51,16 +51,13 @@ def _subjects_with_interrupted_ballot() -> list[Subject]:
 
 def _explain_lost_ending(question: Question, evidence: Evidence) -> str:
     """Return the reason for cancelling the vote, or an empty string if it has not ended."""
-    may_have_ended = question.ballot.is_over
     for database in evidence.databases:
         for status, reason, passed_count in database.fetch(READ_QUESTION, str(question.token)):
             if status != Question.Status.VOTING:
                 ended = Question(status=status, decisions=question.decisions, passed_count=passed_count)
                 return reason or _word_reason(ended)
-            if database.is_complete:
-                may_have_ended = False
     asking = f"The last day of the written vote “{question}” was {question.ballot.last_day}. Was its result announced?"
-    if may_have_ended and evidence.ask(asking):
+    if question.ballot.is_over and evidence.ask(asking):
         return _word_reason(question)
     return ""
 

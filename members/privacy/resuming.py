@@ -2,11 +2,15 @@
 
 from functools import partial
 
+from django.core.management import CommandError
+from django.db import transaction
 from django.utils import timezone, translation
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.requests.sessions import end_sessions
-from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
+from cluster_portal.mail import outbox
+from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.operations.backup.resuming import Evidence, Repair
 from members.models import ErasureRequest, User
 from members.privacy.anonymising import erase_outgoing_emails
@@ -21,6 +25,12 @@ ERASE_AGAIN = _(
 
 def plan_erasures(evidence: Evidence) -> list[Repair]:
     erased_pks = [pk for database in evidence.databases for pk in database.erased_pks]
+    coordinators = staff_with_access(*DeskArea.values)
+    if coordinators and not coordinators.exclude(pk__in=erased_pks):
+        raise CommandError(
+            "Every coordinator of this backup has been erased since. The portal stays quiet. Run “portal"
+            " create-coordinator EMAIL --administrator” for the present one, and then this command again."
+        )
     repairs = []
     for user in User.objects.filter(pk__in=erased_pks).order_by("pk"):
         if user.is_erased:
@@ -43,11 +53,13 @@ def _erase_again(user: User) -> str | None:
     user.refresh_from_db()
     if user.is_erased:
         return None
-    # The person has had the answer to their request, and an open one would send it again.
-    open_requests = ErasureRequest.objects.filter(user=user, ended_at=None)
-    open_requests.update(ended_at=timezone.now(), outcome=ErasureRequest.Outcome.ERASED)
+    started_at = timezone.now()
     try:
-        anonymise(user)
+        with transaction.atomic():
+            # The person has had the answer to their request, and an open one would send it again.
+            open_requests = ErasureRequest.objects.filter(user=user, ended_at=None)
+            open_requests.update(ended_at=started_at, outcome=ErasureRequest.Outcome.ERASED)
+            anonymise(user)
     except ErasureBlocked:
         reasons = _describe_obstacles(user)
         # A closed account gets no emails and cannot vote.
@@ -56,4 +68,6 @@ def _erase_again(user: User) -> str | None:
         erase_outgoing_emails(user)
         add_task(user, ERASE_AGAIN, {}, DeskArea.MEMBERS)
         return f"The account {user.email} is closed, and the coordinator has a task to erase it. {reasons}"
+    # The colleagues were told the first time.
+    outbox.discard(OutgoingMail.objects.filter(kind="people_changed", created_at__gte=started_at))
     return None

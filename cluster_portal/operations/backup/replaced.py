@@ -11,7 +11,10 @@ from cluster_portal.base.erased import is_erased_address
 
 
 class ReplacedDatabase:
-    """It may be of any version or portal, or damaged, so it is read only with plain SQL."""
+    """It may be of any version or portal, or damaged, so it is read only with plain SQL.
+
+    It can show that something happened, but not that it did not, because the portal may have run elsewhere since.
+    """
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -21,8 +24,6 @@ class ReplacedDatabase:
         addresses = {pk: address for pk, joined_at, address in rows if (pk, joined_at) in own}
         self.is_of_this_portal = bool(addresses)
         self.erased_pks = [pk for pk, address in addresses.items() if is_erased_address(address)]
-        # A restored copy that was never resumed has itself lost what happened after its backup.
-        self.is_complete = self.fetch("SELECT count(*) FROM base_restoredcopy") == [(0,)]
 
     def fetch(self, statement: str, *values: str) -> list[tuple]:
         """Return the statement's rows, or none if they cannot be read."""

@@ -89,11 +89,11 @@ def resume(copy: RestoredCopy, repairs: list[Repair], discard_backed_up_emails: 
     if discard_backed_up_emails:
         outbox.discard(held.before_backup)
     outbox.discard(held.expired)
-    assign_tasks_after_restore(copy.backed_up_at)
     warnings = []
     for repair in repairs:
         if warning := repair.run():
             warnings.append(warning)
+    assign_tasks_after_restore(copy.backed_up_at)
     copy.delete()
     outbox.trigger_delivery_on_commit()
     return warnings

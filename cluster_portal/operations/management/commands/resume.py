@@ -45,11 +45,9 @@ class Command(ServerCommand):
         self.stdout.write("When the portal resumes, these go out or are done:")
         for line in describe_backlog(copy, repairs):
             self.stdout.write(f"  {line}")
-        if not any(database.is_complete for database in databases):
-            self.stdout.write("No database here shows which accounts were erased after the backup: erase them first.")
         self.stdout.write(
-            "Whoever was removed after the backup, or erased without having an account, is back and will be emailed:"
-            " remove them again first. The coordinator gets tasks at the desk that say what else to repeat."
+            "Anybody else who was removed or erased after the backup is back, and will be emailed: remove them again"
+            " first. The coordinator gets tasks at the desk that say what else to repeat."
         )
         if not yes:
             print("Resume? [y/N] ", end="", flush=True)

@@ -2,6 +2,7 @@
 
 from datetime import UTC, date, datetime, timedelta
 from io import StringIO
+from types import SimpleNamespace
 
 import pytest
 from django.core.management import CommandError, call_command
@@ -12,8 +13,10 @@ from applications.questions.workflow import cancel_question
 from cluster_portal.base.restored import mark_database_as_restored, restored_copy
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.operations.backup.resuming import Evidence
 from members.models import ErasureRequest, User
 from members.privacy.erasure import anonymise
+from members.privacy.resuming import plan_erasures
 from tests.support import factories
 from tests.support.applications.questions import closed, emails, member_with_owner, opened, reach_deadline
 from tests.support.restorable_portal import on_server
@@ -57,7 +60,7 @@ def test_without_the_replaced_database_only_a_person_says_that_a_vote_has_ended(
         with pytest.raises(CommandError, match="stays quiet"):
             call_command("resume")
     assert Question.objects.get().status == Question.Status.VOTING
-    assert "erase them first" in capsys.readouterr().out
+    assert "remove them again first" in capsys.readouterr().out
 
     monkeypatch.setattr("sys.stdin", StringIO("y\ny\n"))
     call_command("resume")
@@ -67,14 +70,25 @@ def test_without_the_replaced_database_only_a_person_says_that_a_vote_has_ended(
     assert "Kitų metų biudžetas" in client.get("/admin/desk/task/").text
 
 
+def test_the_only_coordinator_is_not_closed_before_her_successor_has_access(coordinator):
+    evidence = Evidence([SimpleNamespace(erased_pks=[coordinator.pk])], ask=bool)
+    with pytest.raises(CommandError, match="create-coordinator"):
+        plan_erasures(evidence)
+    call_command("create_coordinator", "jonas@example.org", "--administrator")
+    [repair] = plan_erasures(evidence)
+    repair.run()
+    assert Task.objects.about(coordinator).get().assignee.email == "jonas@example.org"
+
+
 @pytest.mark.slow
-def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, capsys):
+def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, capsys, monkeypatch):
     call_command("resume", "--yes")
     coordinator = factories.person(is_staff=True)
     member = member_with_owner()
     editor = factories.person()
     member.representatives.create(user=editor, role="editor")
-    ErasureRequest.objects.create(user=editor, due_on=timezone.localdate())
+    for person in (editor, member.owner):
+        ErasureRequest.objects.create(user=person, due_on=timezone.localdate())
     counted, cancelled, running = (opened(coordinator) for _each in range(3))
     backup = portal.back_up()
     member.representatives.create(user=factories.person(), role="owner")
@@ -88,12 +102,15 @@ def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, ca
     assert emails(running, "please_vote").filter(to=member.owner.email, status="queued").exists()
 
     capsys.readouterr()
-    call_command("resume", "--yes")
+    # The replaced database may have stood still, so it does not prove that the third vote is open.
+    monkeypatch.setattr("sys.stdin", StringIO("n\ny\n"))
+    call_command("resume", "--discard-mail")
     said = capsys.readouterr().out
     assert f"{editor.email} is erased again" in said
     assert f"Warning: The account {member.owner.email} is closed" in said
     assert "has no other main representative" in said
-    assert "erase them first" not in said
+    assert ErasureRequest.objects.get(ended_at=None).user == member.owner
+    assert not OutgoingMail.objects.filter(kind="people_changed", status="queued").exists()
     assert User.objects.get(pk=editor.pk).is_erased
     assert not User.objects.get(pk=member.owner.pk).is_active
     assert Task.objects.about(member.owner).filter(assignee=coordinator).exists()
@@ -104,7 +121,7 @@ def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, ca
 
 
 @pytest.mark.slow
-def test_a_stranger_a_paused_copy_and_an_empty_database_prove_nothing(portal, capsys):
+def test_a_stranger_a_paused_copy_and_an_empty_database_prove_nothing(portal):
     call_command("resume", "--yes")
     person = factories.person()
     question = opened(factories.person(is_staff=True))
@@ -121,7 +138,5 @@ def test_a_stranger_a_paused_copy_and_an_empty_database_prove_nothing(portal, ca
     assert restored_copy()
 
     cancel_question(question, factories.person(is_staff=True), "Sprendimas jau priimtas.")
-    capsys.readouterr()
     call_command("resume", "--yes")
-    assert "erase them first" in capsys.readouterr().out
     assert not User.objects.get(pk=person.pk).is_erased
