@@ -11,7 +11,7 @@ from pathlib import Path
 from deploy import debian, processes
 from deploy.server import ENVIRONMENT_FILE, Refusal, installation_lock, say
 
-# The management command `offsite` uses the same file, variable and names.
+# The management command `offsite` uses the same file and variable, and sends these names.
 SETTINGS_FILE = Path("/etc/cluster-portal.offsite")
 KEYS_PIPE = "PORTAL_KEYS_PIPE"
 KEY_NAMES = ("SECRET_KEY", "SECRET_KEY_FALLBACKS", "ENCRYPTION_KEYS")
@@ -20,7 +20,7 @@ KEY_NAMES = ("SECRET_KEY", "SECRET_KEY_FALLBACKS", "ENCRYPTION_KEYS")
 def supervise_command() -> None:
     """Prepare the server and run this command again as a child, which becomes `portal-owner`. Then exit as it did.
 
-    Once the child has restored a copy, it sends the keys that this server must take, if any, through a pipe.
+    Once the child has restored a copy, it sends the keys that this server must take through a pipe.
     """
     os.umask(0o022)
     with installation_lock():
@@ -35,11 +35,8 @@ def supervise_command() -> None:
             with open(reading) as pipe:
                 message = pipe.read()
         if message:
-            if keys := json.loads(message):
-                write_keys(ENVIRONMENT_FILE.resolve(), keys)
-                say(f"The copy’s secret keys are now in {ENVIRONMENT_FILE}.")
-            # This also happens without new keys, because an interrupted run may have written them.
-            say("Restarting the portal …")
+            write_keys(ENVIRONMENT_FILE.resolve(), json.loads(message))
+            say(f"The secret keys are in {ENVIRONMENT_FILE}. Restarting the portal …")
             processes.restart()
     sys.exit(child.returncode)
 

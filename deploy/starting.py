@@ -24,7 +24,7 @@ for Microsoft 365, these take the place of PASSWORD (see docs/email.md):
   CLIENT_SECRET=…
   TOKEN_URL=https://…                     (if it is not Microsoft's)
 
-The installer first downloads the portal's Python into /srv/portal. If a check
+The installer first gets python3-venv and the portal's Python. If a check
 fails, nothing else is changed. Nothing that is there already is overwritten.
 """
 
@@ -69,4 +69,4 @@ def run_installer(options: Namespace) -> None:
     checks.check_redis(6379)
     with installation_lock():
         python = releases.build_virtualenv(CLONE) / "bin/python"
-    os.execv(python, [python, "-IXutf8", *sys.argv])
+    os.execv(python, [str(python), "-IXutf8", *sys.argv])

@@ -5,6 +5,7 @@ import os
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
 from subprocess import PIPE
@@ -35,12 +36,34 @@ from cluster_portal.operations.backup.making import (
     write_encrypted_archive,
 )
 
-KEY_NAMES = ("SECRET_KEY", "SECRET_KEY_FALLBACKS", "ENCRYPTION_KEYS")
 # The privacy notice promises six weeks, and the next pruning is a night away.
 LONGEST_KEPT = timedelta(days=40)
 # A file without a name in this file system never reaches a disk, and ends with its process.
 MEMORY = "/dev/shm"  # noqa: S108
 PATIENT = Config(connect_timeout=20, read_timeout=120, retries={"total_max_attempts": 4})
+
+
+@dataclass(frozen=True)
+class SecretKeys:
+    """A portal's keys. In each list, the first one signs or encrypts, and the others are only accepted."""
+
+    signing: list[str]
+    encrypting: list[str]
+
+    @classmethod
+    def of_this_portal(cls) -> SecretKeys:
+        return cls([settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS], settings.ENCRYPTION_KEYS)
+
+    def are_of_this_portal(self) -> bool:
+        # A portal never gives up an encryption key.
+        return not set(self.encrypting).isdisjoint(settings.ENCRYPTION_KEYS)
+
+    def as_variables(self) -> dict[str, str]:
+        return {
+            "SECRET_KEY": self.signing[0],
+            "SECRET_KEY_FALLBACKS": ",".join(self.signing[1:]),
+            "ENCRYPTION_KEYS": ",".join(dict.fromkeys(self.encrypting)),
+        }
 
 
 class Copies:
@@ -65,17 +88,14 @@ class Copies:
         now = timezone.localtime()
         while (name := f"{now:{NAME}}.age") in taken:
             now += timedelta(seconds=1)
-        keys = json.dumps({variable: os.environ.get(variable, "") for variable in KEY_NAMES})
+        keys = json.dumps(SecretKeys.of_this_portal().as_variables())
         try:
             with TemporaryFile(dir=settings.DATA_DIR) as file, TemporaryFile(dir=MEMORY) as key:
                 write_encrypted_archive(file, recipient, key, secret_keys=keys)
                 with open_archive_for_reading(_path_of(file), str(_path_of(key))) as written:
                     verify_archive(written)
-                size = file.seek(0, os.SEEK_END)
                 file.seek(0)
                 self.bucket.upload_fileobj(file, name)
-            if self.bucket.Object(name).content_length != size:
-                raise CommandError(f"The bucket did not keep all of {name}.")
             yield name
         except BaseException:
             # The first error is the one that tells the cause.
@@ -102,28 +122,31 @@ class Copies:
             key.flush()
             yield _path_of(file), _path_of(key)
 
+    def fetch_keys(self, name: str, age_key: str) -> SecretKeys:
+        """Download and verify a copy, and return the keys that its portal had."""
+        with self.downloading(name, age_key) as (file, identity):
+            with open_archive_for_reading(file, str(identity)) as archive:
+                verify_archive(archive)
+            with open_archive_for_reading(file, str(identity)) as archive:
+                found = [json.load(content) for part, content in iter_archive_files(archive) if part.name == KEYS]
+        if not found:
+            raise CommandError("This is a backup without the secret keys: download it, and use “portal restore”.")
+        [variables] = found
+        fallbacks = filter(None, variables["SECRET_KEY_FALLBACKS"].split(","))
+        return SecretKeys([variables["SECRET_KEY"], *fallbacks], variables["ENCRYPTION_KEYS"].split(","))
+
+    def fetch_newest_keys(self, age_key: str) -> SecretKeys:
+        """Return the keys of the newest copy that is whole, because an older one may have a key that has leaked."""
+        *newer, oldest = self.list_sizes()
+        for name in newer:
+            with suppress(CommandError):
+                return self.fetch_keys(name, age_key)
+        return self.fetch_keys(oldest, age_key)
+
 
 def _path_of(file: IO[bytes] | IO[str]) -> Path:
     """Return a path by which this user's programs can open a file that has no name."""
     return Path(f"/proc/{os.getpid()}/fd/{file.fileno()}")
-
-
-def read_secret_keys(copy: Path, identity: Path) -> dict[str, str]:
-    """Verify the copy, and return the variables of KEY_NAMES as its portal had them."""
-    with open_archive_for_reading(copy, str(identity)) as archive:
-        verify_archive(archive)
-    with open_archive_for_reading(copy, str(identity)) as archive:
-        for part, content in iter_archive_files(archive):
-            if part.name == KEYS:
-                return json.load(content)
-    raise CommandError("This is a backup without the secret keys: download it, and use “portal restore”.")
-
-
-def list_encryption_keys(variables: dict[str, str]) -> list[str]:
-    """Return what the setting ENCRYPTION_KEYS is in a portal with these variables."""
-    listed = [key for key in variables["ENCRYPTION_KEYS"].split(",") if key]
-    fallbacks = [key for key in variables["SECRET_KEY_FALLBACKS"].split(",") if key]
-    return listed or [variables["SECRET_KEY"], *fallbacks]
 
 
 def make_age_key() -> str:

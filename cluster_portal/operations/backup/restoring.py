@@ -16,7 +16,7 @@ from typing import IO
 from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.core.management import CommandError, call_command
-from django.db import OperationalError, connection, transaction
+from django.db import DatabaseError, OperationalError, connection, transaction
 from django.db.models.functions import Now
 from django.utils import timezone
 
@@ -37,7 +37,7 @@ from cluster_portal.operations.backup.archive import (
 )
 from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from cluster_portal.operations.backup.making import folder_lock
-from cluster_portal.operations.models import Heartbeat
+from cluster_portal.operations.models import Heartbeat, OffsiteCopy
 
 # The database that a restore has replaced is kept for this long.
 KEEP_REPLACED_FOR = timedelta(days=30)
@@ -80,6 +80,7 @@ def restore(
         check_database_privileges()
         known_keys = skipping.read_known_keys()
         known_numbers = skipping.read_known_numbers()
+        known_copies = _read_record_of_copies()
         current_name = connection.settings_dict["NAME"]
         new_name = f"{current_name}_restoring"
         replaced_name = f"{current_name}_replaced_{timezone.now():%Y%m%d_%H%M%S_%f}"
@@ -96,6 +97,9 @@ def restore(
                 # The restored heartbeats are as old as the backup and would raise a false alarm. Running processes
                 # renew theirs within half a minute.
                 Heartbeat.objects.update(seen_at=Now())
+                # Whether copies leave is a fact of this server, and not of the one that made the backup.
+                OffsiteCopy.objects.all().delete()
+                OffsiteCopy.objects.bulk_create(known_copies)
                 if not stood_still:
                     mark_database_as_restored(manifest.backup_time, drill)
                     backup_age = max(timezone.now() - manifest.backup_time, timedelta())
@@ -121,6 +125,14 @@ def restore(
             # After a successful swap, no database has this name.
             drop_database(new_name)
     return replaced_name
+
+
+def _read_record_of_copies() -> list[OffsiteCopy]:
+    try:
+        return list(OffsiteCopy.objects.all())
+    except DatabaseError:
+        # The database is empty or damaged.
+        return []
 
 
 def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:

@@ -57,12 +57,10 @@ class Command(ServerCommand):
             raise CommandError(PAUSED)
         url = _ask_for_bucket()
         copies = offsite.Copies(url)
-        if newest := next(iter(copies.list_sizes()), None):
+        if copies.list_sizes():
             self.stdout.write("This bucket holds copies already. If their key is lost, use an empty bucket.")
             age_key = _ask_for_key("The key of the copies: ")
-            with copies.downloading(newest, age_key) as (file, identity):
-                theirs = offsite.list_encryption_keys(offsite.read_secret_keys(file, identity))
-            if set(theirs).isdisjoint(settings.ENCRYPTION_KEYS):
+            if not copies.fetch_newest_keys(age_key).are_of_this_portal():
                 raise CommandError(
                     "These are the copies of another portal, so nothing was changed. To bring that portal to this"
                     " server, run “portal offsite restore --replace”. Otherwise use an empty bucket."
@@ -76,8 +74,7 @@ class Command(ServerCommand):
         recipient = offsite.derive_recipient(age_key)
         self.stdout.write("Making a copy, and fetching it back …")
         with copies.adding(recipient) as name:
-            with copies.downloading(name, age_key) as (file, identity):
-                offsite.read_secret_keys(file, identity)
+            copies.fetch_keys(name, age_key)
             _save_settings(url, recipient)
         _record(copied_at=timezone.now(), failure="")
         self.stdout.write(f"{name} came back whole. From now on, a copy goes to the bucket every night.")
@@ -111,22 +108,15 @@ class Command(ServerCommand):
         age_key = _ask_for_key("The key of the copies: ")
         name = self.ask_which(sizes)
         self.stdout.write(f"Fetching {name} …")
+        keys = _combine_keys(copies.fetch_newest_keys(age_key))
+        # The restore checks that they fit the authenticator apps.
+        settings.ENCRYPTION_KEYS = keys.encrypting
         with copies.downloading(name, age_key) as (file, identity):
-            keys = offsite.read_secret_keys(file, identity)
-            theirs = offsite.list_encryption_keys(keys)
-            if theirs[0] in settings.ENCRYPTION_KEYS:
-                # This is the same portal, and its keys may have been rotated since the copy.
-                keys = {}
-            else:
-                settings.ENCRYPTION_KEYS = theirs
-            if keys and stood_still:
-                # Tasks start at once, and sign their links with this server's key until the restart.
-                keys["SECRET_KEY_FALLBACKS"] = f"{keys['SECRET_KEY_FALLBACKS']},{settings.SECRET_KEY}".lstrip(",")
             call_command("restore", file, identity=identity, replace=replace, drill=drill, stood_still=stood_still)
-        os.write(int(os.environ[KEYS_PIPE]), json.dumps(keys).encode())
-        if not drill:
+        os.write(int(os.environ[KEYS_PIPE]), json.dumps(keys.as_variables()).encode())
+        # A server that has a bucket keeps it, because this one may have been given up.
+        if not drill and not _has_settings():
             _save_settings(url, offsite.derive_recipient(age_key))
-            # No copy contains the record of itself.
             _record(copied_at=time_in_name(next(iter(sizes))), failure="")
 
     def ask_which(self, sizes: dict[str, int]) -> str:
@@ -143,6 +133,22 @@ class Command(ServerCommand):
         # The other program must not hide the failures of a bucket that is still in use.
         if not _has_settings():
             _record(failure="")
+
+
+def _combine_keys(theirs: offsite.SecretKeys) -> offsite.SecretKeys:
+    """Return the keys for the restored portal. This server's own stay valid for its replaced database and backups."""
+    own = offsite.SecretKeys.of_this_portal()
+    if not theirs.are_of_this_portal():
+        return offsite.SecretKeys(theirs.signing + own.signing, theirs.encrypting + own.encrypting)
+    signing = own.signing
+    if theirs.signing[0] != own.signing[0]:
+        # One of the two was rotated, and the earlier key may have leaked.
+        answer = _ask("This server’s SECRET_KEY differs from the newest copy’s. Which is newer? Type server or copy: ")
+        if answer not in ("server", "copy"):
+            raise CommandError("That is neither, so nothing was changed.")
+        if answer == "copy":
+            signing = theirs.signing
+    return offsite.SecretKeys(signing, own.encrypting + theirs.encrypting)
 
 
 def _ask(question: str) -> str:

@@ -42,8 +42,6 @@ class Server:
     def use_keys(self, secret_key, *encryption_keys):
         self.settings.SECRET_KEY = secret_key
         self.settings.ENCRYPTION_KEYS = list(encryption_keys)
-        self.monkeypatch.setenv("SECRET_KEY", secret_key)
-        self.monkeypatch.setenv("ENCRYPTION_KEYS", ",".join(encryption_keys))
 
     def run(self, *words, answers=()):
         self.monkeypatch.setattr("sys.stdin", StringIO("".join(f"{answer}\n" for answer in answers)))
@@ -52,13 +50,13 @@ class Server:
     def set_up(self):
         self.run("setup", answers=[self.url, self.age_key])
 
-    def restore(self, *options, which=""):
+    def restore(self, *options, which="", newer=""):
         """Return the keys that root gets."""
         reading, writing = os.pipe()
         self.monkeypatch.setenv(KEYS_PIPE, str(writing))
         with open(reading) as pipe:
             with open(writing, "w"):
-                self.run("restore", "--replace", *options, answers=[self.url, self.age_key, which])
+                self.run("restore", "--replace", *options, answers=[self.url, self.age_key, which, newer])
             return json.load(pipe)
 
     def objects(self):
@@ -83,17 +81,20 @@ def test_the_bucket_and_the_key_bring_the_portal_back_on_a_new_server(server, ca
     saved = command.SETTINGS_FILE.read_text()
     assert server.age_key not in saved
     before = state()
-    copied = server.objects()
 
+    server.use_keys("after-a-leak", "encrypting")
     factories.member("Po kopijos")
+    server.run("copy")
+    copied = server.objects()
+    server.copies.bucket.put_object(Key="portal-2999-01-01-000000.tar.age", Body=b"damaged")
     command.SETTINGS_FILE.write_text("")
     server.use_keys("new", "other")
     with pytest.raises(CommandError, match=r"another portal.+portal offsite restore"):
         server.set_up()
-    assert server.objects() == copied
+    assert len(server.objects() - copied) == 1
 
-    keys = server.restore("--stood-still")
-    assert keys == dict(zip(KEY_NAMES, ["signing", "new", "encrypting"], strict=True))
+    keys = server.restore("--stood-still", which="3")
+    assert keys == dict(zip(KEY_NAMES, ["after-a-leak", "new", "encrypting,other"], strict=True))
     assert state() == before
     assert "Warning" not in capsys.readouterr().out
     assert command.SETTINGS_FILE.read_text() == saved
@@ -108,7 +109,10 @@ def test_a_drill_on_the_same_portal_keeps_its_rotated_keys_and_never_writes_to_t
     server.use_keys("rotated", "newer", "encrypting")
     with pytest.raises(CommandError, match="No copy has that number"):
         server.restore(which="2")
-    assert server.restore("--drill", which="1") == {}
+    with pytest.raises(CommandError, match="neither"):
+        server.restore()
+    keys = server.restore("--drill", which="1", newer="server")
+    assert keys == dict(zip(KEY_NAMES, ["rotated", "", "newer,encrypting"], strict=True))
     assert command.SETTINGS_FILE.read_text() == ""
     with pytest.raises(CommandError, match="makes no copies"):
         server.set_up()
@@ -117,15 +121,25 @@ def test_a_drill_on_the_same_portal_keeps_its_rotated_keys_and_never_writes_to_t
     assert server.objects() == copied
 
 
+def test_a_restore_leaves_the_servers_bucket_and_its_record_of_copies(server):
+    server.set_up()
+    command.SETTINGS_FILE.write_text("another bucket")
+    OffsiteCopy.objects.update(failure="It is full.")
+    server.use_keys("outdated", "encrypting")
+    assert server.restore(newer="copy") == dict(zip(KEY_NAMES, ["signing", "", "encrypting"], strict=True))
+    assert command.SETTINGS_FILE.read_text() == "another bucket"
+    assert OffsiteCopy.objects.get().failure == "It is full."
+
+
 def test_only_a_copy_has_the_keys_and_it_opens_by_hand(server, portal, settings, tmp_path):
-    settings.BACKUP_AGE_RECIPIENT = "age1another"
+    settings.BACKUP_AGE_RECIPIENT = offsite.derive_recipient(server.age_key)
     server.set_up()
     [name] = server.objects()
     server.copies.bucket.download_file(name, tmp_path / name)
     (tmp_path / "key").write_text(server.age_key)
     with archive.open_archive_for_reading(tmp_path / name, str(tmp_path / "key")) as opened:
         assert archive.KEYS in archive.verify_archive(opened).parts
-    with archive.open_archive_for_reading(portal.archive) as opened:
+    with archive.open_archive_for_reading(portal.back_up(), str(tmp_path / "key")) as opened:
         assert archive.KEYS not in archive.verify_archive(opened).parts
 
 
@@ -143,7 +157,7 @@ def test_a_failed_set_up_changes_nothing(server, settings, monkeypatch):
     def interrupt(*arguments):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(offsite, "read_secret_keys", interrupt)
+    monkeypatch.setattr(offsite.Copies, "fetch_keys", interrupt)
     with pytest.raises(SystemExit):
         server.set_up()
     settings.STORAGE_URL = server.url.replace("key:", "other:")
