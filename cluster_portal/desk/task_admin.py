@@ -1,11 +1,10 @@
 """The admin of the staff's tasks, and their rows on the start page."""
 
 from datetime import timedelta
-from typing import Any, ClassVar, cast
+from typing import Any, ClassVar
 
 from django import forms
 from django.contrib import admin, messages
-from django.contrib.auth import get_user_model
 from django.db import models
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -44,18 +43,14 @@ class TaskForm(AboutForm):
         model = Task
         fields = ("text", "due_on", "assignee")
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        # An orphaned task can be finished without finding it a new assignee.
-        if "_done" in self.data and self.data.get("assignee") in ("", str(self.instance.assignee_id)):
-            field = cast(forms.ModelChoiceField, self.fields["assignee"])
-            field.queryset = get_user_model().objects.filter(pk=self.instance.assignee_id)
-            field.disabled = True
-
     def clean(self) -> dict[str, Any]:
         """Check that the assignee has access to the record that the task concerns."""
         cleaned = super().clean()
-        if self.fields["assignee"].disabled:
+        # An orphaned task can be finished without finding it a new assignee.
+        keeps_assignee = self.instance.pk and self.data.get("assignee") in ("", str(self.instance.assignee_id))
+        if "_done" in self.data and keeps_assignee:
+            self.errors.pop("assignee", None)
+            self.changed_data = [name for name in self.changed_data if name != "assignee"]
             return cleaned
         assignee = cleaned.get("assignee")
         content_type = self.instance.content_type
