@@ -1,4 +1,4 @@
-"""Repeats the erasures that a restore has undone."""
+"""Repeats the erasures, and the removals from the desk, that a restore has undone."""
 
 from functools import partial
 
@@ -25,21 +25,32 @@ ERASE_AGAIN = _(
 
 def plan_erasures(evidence: Evidence) -> list[Repair]:
     erased_pks = [pk for database in evidence.databases for pk in database.erased_pks]
+    # A later database may be a restored older backup, from before somebody became staff.
+    removed_pks = erased_pks + [pk for database in evidence.databases[:1] for pk in database.non_staff_pks]
     coordinators = staff_with_access(*DeskArea.values)
-    if coordinators and not coordinators.exclude(pk__in=erased_pks):
+    if coordinators and not coordinators.exclude(pk__in=removed_pks):
         raise CommandError(
-            "Every coordinator of this backup has been erased since. The portal stays quiet. Run “portal"
-            " create-coordinator EMAIL --administrator” for the present one, and then this command again."
+            "Every coordinator of this backup has left since. The portal stays quiet. Run “portal create-coordinator"
+            " EMAIL --administrator” for the present one, and then this command again."
         )
     repairs = []
+    for user in User.objects.filter(pk__in=removed_pks, is_staff=True).order_by("pk"):
+        repairs.append(Repair(f"{user.email} loses access to the desk again.", partial(_remove_access, user)))
     for user in User.objects.filter(pk__in=erased_pks).order_by("pk"):
         if user.is_erased:
             continue
+        # The repair above takes these rights away first.
+        user.is_staff = False
+        user.is_superuser = False
         description = f"The account {user.email} is erased again."
         if reasons := _describe_obstacles(user):
             description = f"The account {user.email} is only closed, as its erasure is blocked. {reasons}"
         repairs.append(Repair(description, partial(_erase_again, user)))
     return repairs
+
+
+def _remove_access(user: User) -> None:
+    User.objects.filter(pk=user.pk).update(is_staff=False, is_superuser=False)
 
 
 def _describe_obstacles(user: User) -> str:

@@ -20,10 +20,11 @@ class ReplacedDatabase:
         self.name = name
         # Another portal uses the same keys, so an account is the same only if it was also made at the same moment.
         own = set(get_user_model().objects.values_list("pk", "date_joined"))
-        rows = self.fetch(f"SELECT id, date_joined, email FROM {get_user_model()._meta.db_table}")
-        addresses = {pk: address for pk, joined_at, address in rows if (pk, joined_at) in own}
-        self.is_of_this_portal = bool(addresses)
-        self.erased_pks = [pk for pk, address in addresses.items() if is_erased_address(address)]
+        rows = self.fetch(f"SELECT id, date_joined, email, is_staff FROM {get_user_model()._meta.db_table}")
+        accounts = [(pk, address, is_staff) for pk, joined_at, address, is_staff in rows if (pk, joined_at) in own]
+        self.is_of_this_portal = bool(accounts)
+        self.erased_pks = [pk for pk, address, _is_staff in accounts if is_erased_address(address)]
+        self.non_staff_pks = [pk for pk, _address, is_staff in accounts if not is_staff]
 
     def fetch(self, statement: str, *values: str) -> list[tuple]:
         """Return the statement's rows, or none if they cannot be read."""

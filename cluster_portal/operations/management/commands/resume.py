@@ -46,8 +46,8 @@ class Command(ServerCommand):
         for line in describe_backlog(copy, repairs):
             self.stdout.write(f"  {line}")
         self.stdout.write(
-            "Anybody else who was removed or erased after the backup is back, and will be emailed: remove them again"
-            " first. The coordinator gets tasks at the desk that say what else to repeat."
+            "Anybody else who was removed or erased after the backup is back, with their access and emails: remove them"
+            " again first. The coordinator gets tasks at the desk that say what else to repeat."
         )
         if not yes:
             print("Resume? [y/N] ", end="", flush=True)

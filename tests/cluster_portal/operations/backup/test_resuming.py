@@ -70,14 +70,15 @@ def test_without_the_replaced_database_only_a_person_says_that_a_vote_has_ended(
     assert "Kitų metų biudžetas" in client.get("/admin/desk/task/").text
 
 
-def test_the_only_coordinator_is_not_closed_before_her_successor_has_access(coordinator):
-    evidence = Evidence([SimpleNamespace(erased_pks=[coordinator.pk])], ask=bool)
+def test_the_only_coordinator_is_erased_again_once_her_successor_has_access(coordinator):
+    evidence = Evidence([SimpleNamespace(erased_pks=[coordinator.pk], non_staff_pks=[coordinator.pk])], ask=bool)
     with pytest.raises(CommandError, match="create-coordinator"):
         plan_erasures(evidence)
     call_command("create_coordinator", "jonas@example.org", "--administrator")
-    [repair] = plan_erasures(evidence)
-    repair.run()
-    assert Task.objects.about(coordinator).get().assignee.email == "jonas@example.org"
+    for repair in plan_erasures(evidence):
+        assert "blocked" not in repair.description
+        repair.run()
+    assert User.objects.get(pk=coordinator.pk).is_erased
 
 
 @pytest.mark.slow
@@ -90,7 +91,9 @@ def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, ca
     for person in (editor, member.owner):
         ErasureRequest.objects.create(user=person, due_on=timezone.localdate())
     counted, cancelled, running = (opened(coordinator) for _each in range(3))
+    colleague = factories.person(is_staff=True)
     backup = portal.back_up()
+    User.objects.filter(pk=colleague.pk).update(is_staff=False)
     member.representatives.create(user=factories.person(), role="owner")
     anonymise(member.owner)
     anonymise(editor)
@@ -112,6 +115,8 @@ def test_erasures_and_the_ends_of_votes_survive_two_restores_in_a_row(portal, ca
     assert ErasureRequest.objects.get(ended_at=None).user == member.owner
     assert not OutgoingMail.objects.filter(kind="people_changed", status="queued").exists()
     assert User.objects.get(pk=editor.pk).is_erased
+    assert not User.objects.get(pk=colleague.pk).is_staff
+    assert not Task.objects.filter(assignee=colleague).exists()
     assert not User.objects.get(pk=member.owner.pk).is_active
     assert Task.objects.about(member.owner).filter(assignee=coordinator).exists()
     assert not OutgoingMail.objects.filter(to__in=[editor.email, member.owner.email], status="queued").exists()
