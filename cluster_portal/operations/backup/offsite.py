@@ -160,5 +160,5 @@ def derive_recipient(age_key: str) -> str:
     with running_subprocess(["age-keygen", "-y"], stdin=PIPE, stdout=PIPE) as keygen:
         output, _errors = keygen.communicate(age_key.encode())
         if keygen.returncode:
-            raise CommandError("That is not a whole key. It has 74 characters, and begins with AGE-SECRET-KEY-1.")
+            raise CommandError("The key is mistyped or incomplete. A key has 74 characters: AGE-SECRET-KEY-1…")
     return output.decode().strip()

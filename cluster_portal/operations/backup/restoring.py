@@ -156,11 +156,12 @@ def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
         return
     cluster = database.cluster_name()
     if cluster or has_users():
+        present = f", “{cluster}”" if cluster else ""
         other = ""
         if cluster != manifest.cluster:
-            other = f" of another cluster, “{manifest.cluster}”"
+            other = f" of another cluster, “{manifest.cluster}”,"
         raise CommandError(
-            f"There is a portal here already, “{cluster}”: to put this backup{other} in its place, add --replace."
+            f"There is a portal here already{present}: to put this backup{other} in its place, add --replace."
             " The present database is kept then."
         )
 

@@ -1,4 +1,4 @@
-"""The desk's list of backups, where the coordinator sees that they exist and whether they are on another disk."""
+"""The desk's list of backups, where the coordinator sees that they exist and when a copy last left the server."""
 
 from typing import Any
 
@@ -8,6 +8,7 @@ from django.template.defaultfilters import filesizeformat
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import StaffReads
+from cluster_portal.operations.backup.overdue import failed_or_late_copy
 from cluster_portal.operations.models import Backup, OffsiteCopy
 
 
@@ -18,7 +19,7 @@ class BackupAdmin(StaffReads):
     section = "settings"
     purpose = _("When the portal’s data were last copied")
     list_title = change_title = _("Backups")
-    list_display = ["made_at", "path", "shown_size", "is_apart"]
+    list_display = ["made_at", "path", "shown_size"]
     list_display_links = None
     ordering = ["-made_at"]
     change_list_template = "admin/operations/backups.html"
@@ -26,8 +27,8 @@ class BackupAdmin(StaffReads):
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Show the list of backups. The template gets the latest one as `last`, and warns if it is too old."""
         last = Backup.objects.order_by("made_at").last()
-        context = {"last": last, "offsite": OffsiteCopy.objects.first(), **(extra_context or {})}
-        return super().changelist_view(request, context)
+        context = {"last": last, "offsite": OffsiteCopy.objects.first(), "copies_fail": failed_or_late_copy().exists()}
+        return super().changelist_view(request, context | (extra_context or {}))
 
     @admin.display(description=_("size"), ordering="size")
     def shown_size(self, backup: Backup) -> str:

@@ -341,8 +341,10 @@ def test_done_keeps_a_refused_edit_on_the_page_and_the_task_open(desk, coordinat
     page = reverse("admin:desk_task_change", args=[task.pk])
     refused = desk.post(page, filled_in(desk.get(page), "text") | {"text": "Parašyti", "due_on": "", "_done": ""})
     assert filled_in(refused, "text")["text"].strip() == "Parašyti"
-    assert 'name="_done"' in markup(refused)
     assert Task.objects.get().done_at is None
+    assert not re.search(r'<select name="assignee"[^>]*disabled', markup(refused))
+    desk.post(page, filled_in(refused, "text") | {"due_on": task.due_on, "_done": ""})
+    assert Task.objects.values_list("text", "done_by").get() == ("Parašyti", coordinator.pk)
 
 
 @pytest.mark.parametrize("is_staff", [False, True])
@@ -403,6 +405,7 @@ def test_copies_that_no_longer_leave_the_server_wait(desk, hours, failure, is_sh
     OffsiteCopy.objects.create(copied_at=timezone.now() - timedelta(hours=hours), failure=failure)
     assert ("backups-not-copied" in waits(desk)) == is_shown
     assert "už serverio ribų išsaugota" in desk.get(backups).text
+    assert ("desk-flag" in desk.get(backups).text) == is_shown
 
 
 def test_a_live_portal_that_never_had_a_backup_asks_for_one(desk, settings):

@@ -6,6 +6,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from botocore.exceptions import BotoCoreError, ClientError
 from django.conf import settings
 from django.core.management import CommandError, CommandParser, call_command
 from django.utils import timezone
@@ -59,7 +60,7 @@ class Command(ServerCommand):
         copies = offsite.Copies(url)
         if copies.list_sizes():
             self.stdout.write("This bucket holds copies already. If their key is lost, use an empty bucket.")
-            age_key = _ask_for_key("The key of the copies: ")
+            age_key = _ask_for_key()
             if not copies.fetch_newest_keys(age_key).are_of_this_portal():
                 raise CommandError(
                     "These are the copies of another portal, so nothing was changed. To bring that portal to this"
@@ -68,9 +69,10 @@ class Command(ServerCommand):
         else:
             age_key = offsite.make_age_key()
             self.stdout.write("Only this key opens the copies, and the server does not keep it.")
-            self.stdout.write(f"Save it with the bucket’s URL where two people can find it:\n\n{age_key}\n")
-            if _ask_for_key("\nPaste the key from where you saved it: ") != age_key:
-                raise CommandError("That is another key, so nothing was changed. Run the command again for a new one.")
+            self.stdout.write("Save it with the URL where two people can find them. It replaces any unconfirmed key.")
+            self.stdout.write(f"\n{age_key}\n")
+            while _ask("\nPaste the key from where you saved it: ") != age_key:
+                self.stdout.write("That is not the key above. Save it again.")
         recipient = offsite.derive_recipient(age_key)
         self.stdout.write("Making a copy, and fetching it back …")
         with copies.adding(recipient) as name:
@@ -81,11 +83,9 @@ class Command(ServerCommand):
 
     def copy(self) -> None:
         if not _has_settings():
-            self.stdout.write("No bucket is set up for copies. “portal offsite setup” does that.")
-            return
+            raise CommandError("No bucket is set up, so no copy was made. “portal offsite setup” does that.")
         if restored_copy():
-            self.stdout.write(PAUSED)
-            return
+            raise CommandError(PAUSED)
         try:
             saved = json.loads(SETTINGS_FILE.read_text())
             copies = offsite.Copies(saved["url"])
@@ -105,7 +105,7 @@ class Command(ServerCommand):
         sizes = copies.list_sizes()
         if not sizes:
             raise CommandError("This bucket holds no copies.")
-        age_key = _ask_for_key("The key of the copies: ")
+        age_key = _ask_for_key()
         name = self.ask_which(sizes)
         self.stdout.write(f"Fetching {name} …")
         keys = _combine_keys(copies.fetch_newest_keys(age_key))
@@ -118,6 +118,7 @@ class Command(ServerCommand):
         if not drill and not _has_settings():
             _save_settings(url, offsite.derive_recipient(age_key))
             _record(copied_at=time_in_name(next(iter(sizes))), failure="")
+            self.stdout.write("Once the portal has resumed, its nightly copies go to this bucket.")
 
     def ask_which(self, sizes: dict[str, int]) -> str:
         names = {str(number): name for number, name in enumerate(sizes, start=1)}
@@ -133,6 +134,7 @@ class Command(ServerCommand):
         # The other program must not hide the failures of a bucket that is still in use.
         if not _has_settings():
             _record(failure="")
+        self.stdout.write("The copy is on record.")
 
 
 def _combine_keys(theirs: offsite.SecretKeys) -> offsite.SecretKeys:
@@ -159,8 +161,8 @@ def _ask(question: str) -> str:
         raise CommandError("No answer came, so nothing was changed.") from None
 
 
-def _ask_for_key(question: str) -> str:
-    age_key = _ask(question)
+def _ask_for_key() -> str:
+    age_key = _ask("The key of the copies: ")
     offsite.derive_recipient(age_key)
     return age_key
 
@@ -171,6 +173,11 @@ def _ask_for_bucket() -> str:
         uploads = move_files.upload_storages_at(settings.STORAGE_URL)
         if move_files.is_same_place(move_files.upload_storages_at(url), uploads):
             raise CommandError("That is the bucket of STORAGE_URL, which the web server can empty: use another one.")
+    try:
+        offsite.Copies(url).list_sizes()
+    except (BotoCoreError, ClientError) as error:
+        reason = describe_failure(error)
+        raise CommandError(f"The bucket cannot be read: {reason}. Check that it exists, and check its URL.") from None
     return url
 
 

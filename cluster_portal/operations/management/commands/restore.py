@@ -61,7 +61,7 @@ class Command(ServerCommand):
                 report=self.print_progress,
             )
             keys = encryption_keys()
-        how_to_delete = f"; to delete it once the portal runs again: runuser -u portal-owner -- dropdb {replaced_name}"
+        how_to_delete = f"; to delete it after resuming: runuser -u portal-owner -- dropdb {replaced_name}"
         if is_running(settings.DATA_DIR):
             # A portal on the user's own computer has no system users.
             how_to_delete = "."

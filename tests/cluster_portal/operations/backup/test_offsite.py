@@ -76,7 +76,7 @@ def server(portal, settings, monkeypatch, tmp_path):
 
 def test_the_bucket_and_the_key_bring_the_portal_back_on_a_new_server(server, capsys):
     TOTP.activate(factories.person("su.programele@example.org"), generate_totp_secret())
-    server.run("setup", answers=[server.url, f" {server.age_key[:30]} {server.age_key[30:]} "])
+    server.run("setup", answers=[server.url, "mistyped", f" {server.age_key[:30]} {server.age_key[30:]} "])
     assert f"\n{server.age_key}\n" in capsys.readouterr().out
     saved = command.SETTINGS_FILE.read_text()
     assert server.age_key not in saved
@@ -117,7 +117,8 @@ def test_a_drill_on_the_same_portal_keeps_its_rotated_keys_and_never_writes_to_t
     with pytest.raises(CommandError, match="makes no copies"):
         server.set_up()
     command.SETTINGS_FILE.write_text(saved)
-    server.run("copy")
+    with pytest.raises(CommandError, match="makes no copies"):
+        server.run("copy")
     assert server.objects() == copied
 
 
@@ -148,8 +149,8 @@ def test_a_failed_set_up_changes_nothing(server, settings, monkeypatch):
     for answers, refusal in (
         (["s3://key:[secret]@127.0.0.1/portal"], "It must be s3:"),
         ([server.url], "No answer"),
-        ([server.url, server.age_key[:-1]], "not a whole key"),
-        ([server.url, make_age_key()], "another key"),
+        ([server.url, make_age_key()], "No answer"),
+        ([server.url.replace("/portal", "/gone")], "Check that it exists"),
     ):
         with pytest.raises(CommandError, match=refusal):
             server.run("setup", answers=answers)
@@ -171,7 +172,9 @@ def test_a_failed_set_up_changes_nothing(server, settings, monkeypatch):
 def test_new_credentials_need_the_key_of_the_copies(server):
     server.set_up()
     server.url = server.url.replace(":secret@", ":renewed@")
-    with pytest.raises(CommandError, match="no identity matched"):
+    with pytest.raises(CommandError, match="mistyped"):
+        server.run("setup", answers=[server.url, server.age_key[:-1]])
+    with pytest.raises(CommandError, match="does not open"):
         server.run("setup", answers=[server.url, make_age_key()])
     server.set_up()
     assert json.loads(command.SETTINGS_FILE.read_text())["url"] == server.url
@@ -201,7 +204,7 @@ def test_old_copies_go_only_after_a_new_one_has_arrived(server):
     assert OffsiteCopy.objects.get().failure == ""
 
 
-def test_a_failure_is_recorded_and_another_program_hides_it_only_once_the_bucket_is_given_up(server, capsys):
+def test_a_failure_is_recorded_and_another_program_hides_it_only_once_the_bucket_is_given_up(server):
     command.SETTINGS_FILE.write_text(json.dumps({"url": server.url.replace("/portal", "/gone"), "recipient": ""}))
     with pytest.raises(CommandError, match="NoSuchBucket"):
         server.run("copy")
@@ -209,8 +212,8 @@ def test_a_failure_is_recorded_and_another_program_hides_it_only_once_the_bucket
     assert "NoSuchBucket" in OffsiteCopy.objects.get().failure
     assert "secret" not in OffsiteCopy.objects.get().failure
     command.SETTINGS_FILE.unlink()
-    server.run("copy")
-    assert "No bucket is set up" in capsys.readouterr().out
+    with pytest.raises(CommandError, match="No bucket is set up"):
+        server.run("copy")
     server.run("done")
     assert OffsiteCopy.objects.get().failure == ""
     assert OffsiteCopy.objects.get().copied_at
