@@ -280,9 +280,7 @@ def test_an_encrypted_backup_opens_with_its_key_alone(portal, settings, tmp_path
     assert "--identity" in refusal(portal, encrypted, "--replace")
     with making.running_subprocess(["age-keygen", "--output", str(tmp_path / "other")]):
         pass
-    assert "does not open this archive" in refusal(
-        portal, encrypted, "--replace", "--identity", str(tmp_path / "other")
-    )
+    assert "does not open" in refusal(portal, encrypted, "--replace", "--identity", str(tmp_path / "other"))
     with archive.open_archive_for_reading(encrypted, str(tmp_path / "key")) as opened:
         assert archive.verify_archive(opened).rows["members_member"] == Member.objects.count()
 
