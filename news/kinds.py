@@ -1,4 +1,4 @@
-"""The kinds of post: ordinary news, events, calls for partners and pages.
+"""The kinds of post: ordinary news, events, calls for partners, surveys and pages.
 
 All posts share one table, in which each kind but news has a boolean column, its flag. Shared code does not test the
 flags. It asks `post.kind`, an instance of one of the classes that `KINDS` lists.
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 KINDS = [
     "news.events.kind.EventKind",
     "news.calls.kind.CallKind",
+    "news.surveys.kind.SurveyKind",
     "news.pages.kind.PageKind",
 ]
 
@@ -62,6 +63,8 @@ class PostKind:
     later_form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which belong to the form's English section.
     english_form_fields: ClassVar[tuple[str, ...]] = ()
+    asks_questions: ClassVar[bool] = False
+    is_only_for_members: ClassVar[bool] = False
 
     @classmethod
     def help_texts(cls, post: Post) -> dict[str, str]:

@@ -41,6 +41,7 @@ from news.proposals import accepting
 from news.proposals.desk.editing_first import form_class_for_proposal, requested_proposal_pk
 from news.proposals.desk.views import count_waiting_proposals
 from news.proposals.emails import has_author_to_notify, notify_author_of_deletion
+from news.questions.editor import QuestionsFormField
 
 
 @admin.register(Post)
@@ -164,6 +165,8 @@ class PostAdmin(AdminWithOverview[Post]):
     def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
         if db_field.name == "offers":
             return build_offers_field()
+        if db_field.name == "questions":
+            return QuestionsFormField(label=_("Questions"), required=False)
         return super().formfield_for_dbfield(db_field, request, **kwargs)
 
     def get_form(

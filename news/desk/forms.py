@@ -1,6 +1,7 @@
 """The desk's form for a post: its texts, its picture, its files and the fields of each kind."""
 
 import re
+from collections.abc import Mapping
 from typing import Any, ClassVar, cast
 
 from django import forms
@@ -18,6 +19,7 @@ from news.desk.documents import file_checkbox_label, validate_file_count
 from news.kinds import NewsKind, PostKind, registered_kinds
 from news.models import Document, Post
 from news.pictures import PostPictureField, insert_picture, validate_and_lock_pictures
+from news.questions.editor import QuestionsFormField
 from news.text import validate_picture_src_and_alt
 
 # This describes `static/js/post.js`, so the style sheets hide it in a browser that runs no scripts.
@@ -34,6 +36,8 @@ class PostForm(EditForm):
 
     # The admin makes a subclass for each request, with the kind of its post.
     kind: ClassVar[type[PostKind]] = NewsKind
+    # The questions whose replies are deleted by saving, each with their number.
+    lost_replies: Mapping[str, int] = {}
 
     picture = PostPictureField(
         label=_("Picture"),
@@ -62,6 +66,7 @@ class PostForm(EditForm):
             "corrections_lt",
             "corrections_en",
             "members_only",
+            "questions",
             *(name for kind in registered_kinds() for name in kind.form_fields + kind.later_form_fields),
             *(name for kind in registered_kinds() for name in kind.english_form_fields),
             "member",
@@ -126,6 +131,8 @@ class PostForm(EditForm):
         for name, hint in self.kind.help_texts(self.instance).items():
             self.fields[name].help_text = hint
         self.fields["slug"].required = False
+        if self.kind.asks_questions:
+            cast(QuestionsFormField, self.fields["questions"]).fix_answered(self.instance)
         for name in ("body_lt", "body_en"):
             self.fields[name].validators += [validate_picture_src_and_alt, validate_and_lock_pictures]
         self.fields["new_files"].help_text = gettext(
@@ -164,6 +171,8 @@ class PostForm(EditForm):
         must be confirmed by a second submit.
         """
         cleaned = super().clean()
+        if self.kind.is_only_for_members:
+            cleaned["members_only"] = self.instance.members_only = True
         self.check_picture(cleaned)
         self.check_kind(cleaned)
         self.check_files(cleaned)
@@ -177,6 +186,8 @@ class PostForm(EditForm):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
             self.confirm_making_public()
+        if "questions" in self.changed_data and not self.errors:
+            self.confirm_losing_replies()
         self.kind.finish_cleaning(self)
         return cleaned
 
@@ -198,6 +209,21 @@ class PostForm(EditForm):
             " what you want, save again."
         )
         self.require_resubmit_to_confirm("asked", None, message)
+
+    def confirm_losing_replies(self) -> None:
+        """Say which replies go with the removed questions, and ask again if that changes before the second submit."""
+        self.lost_replies = cast(QuestionsFormField, self.fields["questions"]).lost_replies(self["questions"].data)
+        if not self.lost_replies:
+            return
+        questions = [
+            gettext("“%(question)s” (answers: %(count)d)") % {"question": label, "count": count}
+            for label, count in self.lost_replies.items()
+        ]
+        message = gettext(
+            "Not saved yet: these questions would be deleted for good with their answers: %(questions)s. If that is"
+            " what you want, save again."
+        ) % {"questions": ", ".join(questions)}
+        self.require_resubmit_to_confirm(f"asked {self.lost_replies}", None, message)
 
     def require_resubmit_to_confirm(self, question: str, field: str | None, message: str) -> None:
         """Reject the form with `message` on the first submit only, so that submitting again confirms it.

@@ -11,6 +11,7 @@ from news.models import Post, Proposal
 from news.pictures import delete_pictures_no_longer_used
 from news.proposals.desk.editing_first import ProposedPostForm, requested_proposal_pk
 from news.proposals.discarding import delete_proposals
+from news.questions.results import delete_replies
 
 
 def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: PostForm) -> None:
@@ -23,6 +24,8 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
     if before and before.is_from_member and post.member_id != before.member_id:
         _detach_author(request, post)
     post.save()
+    for label in form.lost_replies:
+        delete_replies(post, label)
     if isinstance(form, ProposedPostForm):
         delete_proposals(Proposal.objects.filter(pk=requested_proposal_pk(request)))
     if form.save_files():

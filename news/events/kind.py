@@ -51,6 +51,7 @@ class EventKind(PostKind):
     add_title = _("New event")
     change_title = _("Edit the event")
     saved_message = _("The event was saved.")
+    asks_questions = True
     form_fields = (
         "is_event",
         "starts_at",

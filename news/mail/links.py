@@ -18,6 +18,7 @@ from cluster_portal.base.requests.emailed_links import (
 from members.models import AccountChange
 from news.models import Post
 from news.permissions import may_use_emailed_link
+from news.questions.asking import typed_replies
 from news.respondents import Respondent, read_token
 
 CLOSED_LINK_TEMPLATE = "news/closed_link.html"
@@ -31,6 +32,7 @@ def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
     themselves. If the link no longer works, the page shows any submitted text so that it is not lost.
     """
     typed = request.POST.get("names") or request.POST.get("text", "")
+    typed = f"{typed}\n{typed_replies(request.POST)}".strip()
     try:
         post_pk, person = read_token(token)
     except signing.BadSignature:

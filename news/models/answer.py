@@ -1,4 +1,4 @@
-"""The answers of members to calls for partners, and the members that took part in their outcomes."""
+"""The answers of members to posts, and the members that took part in the outcomes of calls for partners."""
 
 from django.db import models
 from django.db.models import UniqueConstraint
@@ -7,6 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
 from members.models import Member, User
+from news.models.questions import RepliesField
 
 ANSWER_LENGTH = 500
 
@@ -22,7 +23,7 @@ class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):
 
 
 class CallAnswer(models.Model):
-    """A member's answer to a call. Each member has at most one for each call.
+    """A member's answer to a call or a survey, or its “We cannot come” to an event. It has at most one for a post.
 
     `name` and `email` identify the person who last wrote it. They are empty if the coordinator entered it.
     """
@@ -34,6 +35,7 @@ class CallAnswer(models.Model):
     # The account that last wrote the answer, if it was logged in.
     account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     text = LongTextField(_("answer"), blank=True)
+    replies = RepliesField(_("answers"), default=dict, db_default={}, blank=True)
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
     # Whether the writer was told that the person who proposed the call gets the answer. Only then does that happen.

@@ -77,7 +77,12 @@ class CallDetails(models.Model):
     @property
     def takes_answers(self) -> bool:
         """Return whether this is a call that members can answer at present."""
-        if not self.is_call or self.is_closed_early or self.answer_by is None:
+        return self.is_call and self.is_in_time
+
+    @property
+    def is_in_time(self) -> bool:
+        """Return whether the post has a last day to answer that has not passed, and was not closed early."""
+        if self.is_closed_early or self.answer_by is None:
             return False
         return timezone.localdate() <= self.answer_by
 

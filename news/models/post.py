@@ -32,6 +32,7 @@ from news.models.document import Document
 from news.models.event import EventDetails
 from news.models.page import PageDetails
 from news.models.post_queries import TEXTS, PostQuerySet, PostStatus
+from news.models.questions import QuestionDetails
 
 
 @pghistory.track(
@@ -51,8 +52,8 @@ from news.models.post_queries import TEXTS, PostQuerySet, PostStatus
     ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
-class Post(EventDetails, CallDetails, PageDetails):
-    """A post of any kind: news, an event, a call for partners or a page.
+class Post(EventDetails, CallDetails, PageDetails, QuestionDetails):
+    """A post of any kind: news, an event, a call for partners, a survey or a page.
 
     The texts are stored as Markdown and sanitised when they are rendered. `kind` supplies the behaviour that differs
     between the kinds.
@@ -134,6 +135,7 @@ class Post(EventDetails, CallDetails, PageDetails):
             *EventDetails.Meta.constraints,
             *CallDetails.Meta.constraints,
             *PageDetails.Meta.constraints,
+            *QuestionDetails.Meta.constraints,
         ]
         triggers = CallDetails.Meta.triggers
 
@@ -239,13 +241,21 @@ class Post(EventDetails, CallDetails, PageDetails):
 
     @property
     def untranslated(self) -> list[str]:
-        """Return the labels of the parts (title, summary, text) that exist in Lithuanian but not in English."""
+        """Return the labels of the parts (such as the title) that exist in Lithuanian but not in English."""
         labels = {"title": _("title"), "summary": _("summary"), "body": _("text")}
-        return [
+        missing = [
             str(label)
             for name, label in labels.items()
             if getattr(self, f"{name}_lt") and not getattr(self, f"{name}_en")
         ]
+        if any(not one.label_en or (one.options_lt and not one.options_en) for one in self.asked):
+            missing.append(gettext("questions"))
+        return missing
+
+    @property
+    def is_open_survey(self) -> bool:
+        """Return whether this is a survey that members can answer at present."""
+        return self.is_survey and self.is_in_time
 
     def is_only_in_english(self, name: str) -> bool:
         """Return whether a part, such as "title", is that of an English proposal, and has not been translated."""

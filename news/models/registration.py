@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from members.models import Member, User
+from news.models.questions import RepliesField
 
 NAME_LENGTH = 100
 
@@ -63,6 +64,7 @@ class Registration(models.Model):
     )
     # The organisation that a guest has entered.
     organisation = LineField(_("organisation"), max_length=200, blank=True)
+    replies = RepliesField(_("answers"), default=dict, db_default={}, blank=True)
     status = models.CharField(_("status"), max_length=10, choices=State, default=State.WAITING)
     attended = models.BooleanField(_("attended"), default=False)
     created_at = models.DateTimeField(_("registered"), default=timezone.now)

@@ -21,6 +21,7 @@ from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, Member, Municipality, Representative, User, VoterEvent, VoterNotice
 from members.people.voters import AT_ONCE, create_voter
 from news.models import Document, Post
+from tests.support.news.questions import DAYS, DIET, ROOM, stored
 
 PASSWORD = "klasteris-2020"
 numbers = count(1)
@@ -141,6 +142,20 @@ def call(slug: str = "stendas", **fields) -> Post:
         "is_mailed": False,
     }
     return Post.objects.create(slug=slug, is_call=True, **{**usual, **fields})
+
+
+def survey(slug: str = "apklausa", **fields) -> Post:
+    """Create a published survey with a question of each kind, which is open for ten more days."""
+    usual = {
+        "title_lt": "Mokymų poreikis",
+        "body_lt": "Tekstas",
+        "status": "published",
+        "published_at": timezone.now() - timedelta(hours=1),
+        "answer_by": timezone.localdate() + timedelta(days=10),
+        "is_mailed": False,
+        "questions": stored(DIET, ROOM, DAYS),
+    }
+    return Post.objects.create(slug=slug, is_survey=True, members_only=True, **{**usual, **fields})
 
 
 def document(post: Post, name: str = "Protokolas.pdf") -> Document:

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Mapping
 from copy import copy
 from hashlib import sha256
+from pprint import saferepr
 from typing import Any, ClassVar
 
 from django import forms
@@ -285,7 +286,8 @@ def writable_model_fields(record: Model | type[Model]) -> list[Field]:
 
 
 def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
-    return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
+    # Unlike `repr`, this sorts the keys of a dictionary, which PostgreSQL returns in an order of its own.
+    return {name: sha256(saferepr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
 
 
 def state_of_fields(stored: Mapping[str, object]) -> str:
