@@ -9,7 +9,6 @@ from django.contrib.auth.models import AnonymousUser
 from django.db import transaction
 from django.http import HttpRequest, HttpResponseBase, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
-from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -20,8 +19,7 @@ from cluster_portal.base.required import require_not_none
 from members.models import Member, User
 from members.people.represented import members_of_address, members_represented_by
 from members.permissions import may_read_for_members
-from news.calls import forwarding
-from news.calls.answers import withdraw
+from news.calls.answers import save_answer, withdraw
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.permissions import readable_posts
@@ -213,40 +211,3 @@ def _answer_saved_message(saved: CallAnswer, author: User | None) -> str:
     if saved.is_for_author and author:
         return gettext("Thank you. The coordinator and the member that is looking for a partner have your answer.")
     return gettext("Thank you. The coordinator has your answer.")
-
-
-def save_answer(
-    post: Post,
-    member: Member,
-    text: str,
-    person: Respondent | None = None,
-    *,
-    author: User | None = None,
-    account: User | None = None,
-) -> CallAnswer:
-    """Create or replace the member's answer to a call, and return it. The caller must hold the post's row lock.
-
-    Without a `person`, the coordinator is recording the answer. It is then never shared, because the member was not
-    warned that others would read it. Pass the call's `author` only if `person` was told that the author gets the
-    answer. It is then emailed to them. Pass the person's `account` if they are logged in.
-    """
-    values = {
-        "text": text,
-        "name": "",
-        "email": "",
-        "account": account,
-        "is_shared": False,
-        "is_for_author": author is not None,
-        "is_withdrawn": False,
-        "changed_at": timezone.now(),
-    }
-    if person:
-        values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
-    same = post.answers.filter(member=member, text=text, email=values["email"], is_for_author=True)
-    has_changed = not same.exists()
-    saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
-    if author:
-        forwarding.email_answer_to_call_author(saved, author, has_changed=has_changed)
-    else:
-        forwarding.cancel_answer_emails([saved])
-    return saved

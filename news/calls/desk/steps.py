@@ -9,8 +9,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import Member, User
+from news.calls.answers import save_answer
 from news.calls.desk.closing_steps import CallStep, ChangeDeadline, RecordOutcome
-from news.calls.views import save_answer
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 

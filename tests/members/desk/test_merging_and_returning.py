@@ -17,7 +17,7 @@ from members.figures.publishing import preview_published_totals, publish_totals,
 from members.models import Member, MemberInvitation
 from members.people.access import access_loss_for_membership, describe_access_loss
 from members.people.invitations import save_and_send_invitation
-from news.calls.views import save_answer
+from news.calls.answers import save_answer
 from news.models import Registration
 from news.tasks import posts_to_mail
 from tests.support import factories
