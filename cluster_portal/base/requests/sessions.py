@@ -16,11 +16,14 @@ from django.conf import settings
 from django.contrib import auth
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.signals import user_logged_in
+from django.contrib.sessions import middleware
+from django.contrib.sessions.exceptions import SessionInterrupted
 from django.contrib.sessions.models import Session
 from django.db import transaction
 from django.dispatch import receiver
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
+from django.utils.cache import add_never_cache_headers
 from django.utils.deprecation import MiddlewareMixin
 
 from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit
@@ -47,6 +50,20 @@ def _record_login_and_set_expiry(request: HttpRequest, **_context: Any) -> None:
     else:
         # None selects the default from the settings.
         request.session.set_expiry(None)
+
+
+class SessionMiddleware(middleware.SessionMiddleware):
+    """Django's sessions, except that a request keeps its response if another one has ended its session meanwhile.
+
+    That happens when a log-in form is sent twice at once. Django would answer 400 although the view has done its work.
+    """
+
+    def process_response(self, request: HttpRequest, response: HttpResponse) -> HttpResponse:
+        try:
+            return super().process_response(request, response)
+        except SessionInterrupted:
+            add_never_cache_headers(response)
+            return response
 
 
 class SessionEndMiddleware(MiddlewareMixin):

@@ -8,9 +8,12 @@ import threading
 from unittest.mock import patch
 
 import pytest
+from allauth.account.internal.stagekit import clear_login
 from allauth.account.models import EmailAddress
+from allauth.core.exceptions import ImmediateHttpResponse
 from allauth.mfa.recovery_codes.internal.auth import RecoveryCodes
 from allauth.mfa.totp.internal.auth import TOTP, generate_totp_secret
+from django.contrib.sessions.models import Session
 from django.db import connection
 from django.test import Client
 from django.urls import reverse
@@ -214,6 +217,21 @@ def test_a_code_that_is_sent_twice_at_once_makes_one_account():
         thread.join()
     assert answers == [302, 302]
     assert (User.objects.count(), EmailAddress.objects.count()) == (1, 1)
+
+
+def test_the_second_half_of_a_double_press_gets_no_error_page_and_does_not_revive_the_session(client):
+    client.post(ASK, {"email": NEW})
+
+    def lose_the_race(request):
+        clear_login(request)
+        Session.objects.all().delete()
+
+    with (
+        patch("members.accounts.log_in_by_code.CodeProcess.resume", side_effect=ImmediateHttpResponse(None)),
+        patch("members.accounts.log_in_by_code.clear_login", lose_the_race),
+    ):
+        answer = client.post(ENTER, {"code": code_for(NEW)})
+    assert (answer.status_code, "sessionid" in answer.cookies, Session.objects.count()) == (302, False, 0)
 
 
 def test_one_client_cannot_flood_a_mailbox_by_asking_for_codes_or_passwords():
