@@ -40,8 +40,8 @@ class Placeholder:
     required: bool = False
     # A paragraph that ends every email in which the placeholder has a value, whatever its wording.
     postscript: str | Promise = ""
-    # A wording that lacks it, as one saved by an earlier release does, gets it as its last paragraph.
-    is_added_if_missing: bool = False
+    # A wording that lacks it, as one saved by an earlier release does, gets this as its last paragraph.
+    if_missing: str | Promise = ""
     # An email with such a link has no reply address (see `OutgoingMail.reply_address`).
     is_voting_link: bool = False
 

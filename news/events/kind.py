@@ -21,6 +21,7 @@ from news.events.desk.after_edit import (
     notify_of_change,
     warn_of_remaining_guests,
 )
+from news.events.desk.coming import RecordRefusal, RemoveRefusal, clear_refusals_if_moved, coming_context
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing, describe_working_group
@@ -112,6 +113,7 @@ class EventKind(PostKind):
             cancel_unsent_outside_group(post)
         if has_changed:
             clear_arrivals_if_postponed(request, post)
+            clear_refusals_if_moved(request, post, before)
             notify_of_change(request, post, before)
         if post.invited_area_id != before.invited_area_id and has_uninvited_new_group(post):
             lead_to_inviting(request, post)
@@ -122,11 +124,17 @@ class EventKind(PostKind):
     desk_list_url_name = "admin:news_post_events"
     desk_list_title = _("Events")
     desk_filter = ("events", _("events"))
-    steps = {**STEPS, "copy": CopyEvent, "head-count": EnterHeadCount}
+    steps = {
+        **STEPS,
+        "copy": CopyEvent,
+        "head-count": EnterHeadCount,
+        "refusal": RecordRefusal,
+        "remove-refusal": RemoveRefusal,
+    }
     overview_template = "admin/news/event/overview.html"
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
-        return overview.overview_context(request, self.post)
+        return overview.overview_context(request, self.post) | coming_context(self.post)
 
     def details(self) -> list[tuple[StrOrPromise, object]]:
         post = self.post
@@ -233,6 +241,12 @@ class EventKind(PostKind):
     def invites_guests(self) -> bool:
         """Return whether the event admits guests, so that people who represent no member are invited too."""
         return self.post.admits_guests
+
+    def responded_member_ids(self) -> list[int]:
+        """Return the primary keys of the members that have said that they cannot come."""
+        if not self.post.counts_members:
+            return []
+        return list(self.post.answers.standing().values_list("member", flat=True))
 
     def expects_guest(self, email: str) -> bool:
         """Return whether this email address is registered for the event, and its holder has not lost member access."""

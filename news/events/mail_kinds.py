@@ -5,11 +5,12 @@ from typing import Any
 
 from django.utils import timezone
 from django.utils.functional import Promise
+from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import link_placeholder, main_link_placeholder, text_placeholder
+from cluster_portal.mail.placeholders import EXAMPLE_URL, link_placeholder, main_link_placeholder, text_placeholder
 from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
 from news.models import Post, Registration
 
@@ -35,6 +36,12 @@ def _online_join_url(context: Context) -> str:
     """Return the URL for joining the event online, or an empty string if the recipient has no place."""
     if any(row.has_place for row in context["people"]):
         return context["post"].online_url
+    return ""
+
+
+def _declining_url(context: Context) -> str:
+    if context["post"].counts_members:
+        return f"{LINK(context)}#cannot-come"
     return ""
 
 
@@ -73,7 +80,15 @@ GROUP = Placeholder(
     _("a line that names the working group, if there is one; it comes last unless you place it"),
     _("Working group: Export"),
     lambda context: context["post"].group_line,
-    is_added_if_missing=True,
+    if_missing="{group}",
+)
+DECLINE = Placeholder(
+    "decline",
+    _("link: “We cannot come”, at an event that counts members; it comes last unless you place it"),
+    EXAMPLE_URL,
+    _declining_url,
+    is_link=True,
+    if_missing=format_lazy("[{}]({{decline}})", _("We cannot come")),
 )
 OF_REGISTERED = (
     OWN_PAGE,
@@ -102,6 +117,7 @@ KINDS = [
         WHOLE_TEXT,
         TERMS,
         OWN_PAGE,
+        DECLINE,
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
         deadline=_end_of_registration,

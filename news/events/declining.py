@@ -1,0 +1,45 @@
+"""“We cannot come”: a member's answer to an event that counts members.
+
+It is a `CallAnswer` on the event. It counts only while the member has nobody on the list.
+"""
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef, QuerySet
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.database import lock_for_share
+from members.models import Member, User
+from members.people.represented import members_represented_by
+from news.calls.answers import save_answer
+from news.events.registering import RegistrationRefused, lock_post
+from news.models import Post
+from news.respondents import Respondent
+
+
+def asks_who_is_coming(post: Post) -> bool:
+    return bool(post.pk) and post.counts_members and post.is_ahead and not post.is_hidden
+
+
+def absent_members(post: Post) -> QuerySet[Member]:
+    """Return the invited members that have nobody on the list, each annotated with `has_declined`."""
+    if not asks_who_is_coming(post):
+        return Member.objects.none()
+    members = post.invited_members().exclude(Exists(post.registrations.listed().filter(member=OuterRef("pk"))))
+    return members.annotate(has_declined=Exists(post.answers.standing().filter(member=OuterRef("pk"))))
+
+
+@transaction.atomic
+def decline(post: Post, person: Respondent, member_pk: int | None, account: User | None) -> None:
+    """Record that one of the person's members cannot come. Pass their `account` if they are logged in."""
+    # The locks are taken in the order of a registration.
+    if account:
+        lock_for_share(User.objects.filter(pk=account.pk))
+    represented = members_represented_by(person.email)
+    lock_for_share(represented)
+    post = lock_post(post.pk)
+    member = absent_members(post).filter(pk__in=represented, pk=member_pk).first()
+    if member is None:
+        raise RegistrationRefused(
+            _("Nothing was saved: somebody of your organisation has registered, or the event is no longer ahead.")
+        )
+    save_answer(post, member, "", person, account=account)

@@ -1,0 +1,123 @@
+"""Which members are coming to an event, and the refusals that the coordinator records herself."""
+
+from typing import Any, ClassVar, cast
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpRequest
+from django.utils import timezone
+from django.utils.translation import gettext, gettext_noop, ngettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.steps import Preview, Step
+from members.models import Member, User
+from news.calls.answers import save_answer
+from news.events.declining import absent_members, asks_who_is_coming
+from news.models import Post, Registration
+
+
+def coming_context(post: Post) -> dict[str, object]:
+    """Return the invited members by their answer, and the sentence that counts them."""
+    if not asks_who_is_coming(post):
+        return {}
+    members = list(post.invited_members())
+    if not members:
+        return {}
+    listed = set(post.registrations.listed().values_list("member", "status"))
+    declined = set(post.kind.responded_member_ids())
+    coming, waiting, refusing, silent = [], [], [], []
+    for member in members:
+        if (member.pk, Registration.State.COMING) in listed:
+            coming.append(member)
+        elif (member.pk, Registration.State.WAITING) in listed:
+            waiting.append(member)
+        elif member.pk in declined:
+            refusing.append(member)
+        else:
+            silent.append(member)
+
+    # Lithuanian declines “members” by the total, and English conjugates the verb by the count.
+    of_members = ngettext("%(count)d of %(total)d member", "%(count)d of %(total)d members", len(members))
+    of_members %= {"count": len(coming), "total": len(members)}
+    message = ngettext("%(members)s is coming", "%(members)s are coming", len(coming))
+    parts = [message % {"members": of_members}]
+    for group, message in (
+        (waiting, ngettext("%(count)d is waiting for a place", "%(count)d are waiting for a place", len(waiting))),
+        (refusing, gettext("%(count)d cannot")),
+        (silent, ngettext("%(count)d has not answered", "%(count)d have not answered", len(silent))),
+    ):
+        if group:
+            parts.append(message % {"count": len(group)})
+    stands = {
+        gettext("Coming"): coming,
+        gettext("Waiting for a place"): waiting,
+        gettext("Cannot come"): refusing,
+        gettext("No answer yet"): silent,
+    }
+    return {
+        "who_is_coming": ", ".join(parts),
+        "stands": stands,
+        "has_silent": bool(silent),
+        "has_refusals": bool(refusing),
+    }
+
+
+def clear_refusals_if_moved(request: HttpRequest, post: Post, before: Post) -> None:
+    """Forget who cannot come once the event is on another day, and tell the coordinator."""
+    if not post.is_ahead or timezone.localdate(post.starts_at) == timezone.localdate(before.starts_at):
+        return
+    if names := [str(answer) for answer in post.answers.select_related("member")]:
+        post.answers.all().delete()
+        message = gettext("These members could not come on the old day. Invite them again: %(names)s.")
+        messages.warning(request, message % {"names": ", ".join(names)})
+
+
+class RefusalStep(Step[Post]):
+    # Whether the members to choose from are those that have declined.
+    is_for_declined: ClassVar[bool]
+    prompts = {"member": _("Choose the member.")}
+
+    member = forms.ModelChoiceField(
+        Member.objects.none(),
+        label=_("Member"),
+        error_messages={"invalid_choice": _("This member has answered in the meantime, or has left.")},
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if asks_who_is_coming(self.record):
+            field = cast(forms.ModelChoiceField, self.fields["member"])
+            field.queryset = absent_members(self.record).filter(has_declined=self.is_for_declined)
+
+    @classmethod
+    def obstacle(cls, record: Post) -> str:
+        if asks_who_is_coming(record):
+            return ""
+        return gettext("Only a published event for members that is still ahead has refusals.")
+
+
+class RecordRefusal(RefusalStep):
+    title = _("Record that a member cannot come")
+    button = _("Save")
+    log_message = gettext_noop("A refusal was recorded.")
+    is_for_declined = False
+
+    def preview(self) -> Preview:
+        return Preview([_("The member is not invited again, and its people can still register. Nobody is emailed.")])
+
+    def take(self, by: User) -> str:
+        save_answer(self.record, self.cleaned_data["member"], "")
+        return gettext("Saved.")
+
+
+class RemoveRefusal(RefusalStep):
+    title = _("Remove a refusal")
+    log_message = gettext_noop("A refusal was removed.")
+    is_for_declined = True
+
+    def preview(self) -> Preview:
+        return Preview([_("The member counts as one that has not answered. Nobody is emailed.")])
+
+    def take(self, by: User) -> str:
+        self.record.answers.filter(member=self.cleaned_data["member"]).delete()
+        return gettext("Saved.")
