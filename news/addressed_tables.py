@@ -39,6 +39,6 @@ class Registrations(Responses[Registration]):
 
 
 class Answers(Responses[CallAnswer]):
-    """The answers to calls, each of which has the address of the person who last wrote it."""
+    """The answers of members, each of which has the address of the person who last wrote it."""
 
     model = CallAnswer

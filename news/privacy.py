@@ -1,8 +1,9 @@
 """The personal data in registrations and answers: their download, their erasure and their retention period."""
 
 from datetime import timedelta
+from typing import TYPE_CHECKING
 
-from django.db.models import Q, QuerySet
+from django.db.models import BooleanField, Func, Q, QuerySet, Value
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -10,14 +11,23 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
-from members.models import Mailing
+from members.models import Mailing, User
 from members.models.mailings import TO_MEMBERS
 from members.privacy.table_types import DownloadTable, PersonalDataTable
 from news.calls.privacy import describe_erasure, erase_answers
 from news.events import privacy
 from news.events.registering import anonymise_registrations
 from news.models import CallAnswer, Registration
+from news.models.answer import IS_REFUSAL, TO_CALL, TO_SURVEY
 from news.respondents import Respondent
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# A text is stored as a string, and choices as a list.
+HAS_WRITTEN_REPLY = Func(
+    "replies", Value('strict $.* ? (@.type() == "string")'), function="jsonb_path_exists", output_field=BooleanField()
+)
 
 
 def old_registrations(retention: timedelta) -> QuerySet[Registration]:
@@ -31,13 +41,14 @@ def old_registrations(retention: timedelta) -> QuerySet[Registration]:
 
 
 def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
-    """Return the answers that still hold personal data although their call's last day was more than `retention` ago.
+    """Return the answers that still hold personal data although their last day or event is over `retention` ago.
 
     If the post has stopped being a call, the period also counts from the answer's last change.
     """
     cutoff = timezone.now() - retention
-    is_old = Q(post__answer_by__lt=cutoff.date()) | Q(post__is_call=False, changed_at__lt=cutoff)
-    return CallAnswer.objects.filter(is_old).exclude(email="", text="")
+    is_old = Q(post__answer_by__lt=cutoff.date()) | (IS_REFUSAL & Q(post__ends_at__lt=cutoff))
+    is_old |= TO_CALL & Q(post__is_call=False, changed_at__lt=cutoff)
+    return CallAnswer.objects.filter(is_old, ~Q(email="", text="") | Q(HAS_WRITTEN_REPLY))
 
 
 def _count_old_responses(retention: timedelta) -> int:
@@ -68,6 +79,23 @@ def erase_responses_of_address(address: str) -> int:
     return registrations + erase_answers(CallAnswer.objects.filter(email=person.email))
 
 
+def _answers_table(key: str, title: StrOrPromise, fields: str, kind: Q) -> PersonalDataTable:
+    """Return the table of the answers of one kind that a user was the last to write."""
+
+    def erased_with(user: User) -> QuerySet[CallAnswer]:
+        return CallAnswer.objects.filter(kind, privacy.erased_with_user_q(user))
+
+    return PersonalDataTable(
+        key=key,
+        model="news.CallAnswer",
+        title=title,
+        fields=fields,
+        of=lambda user: kind & privacy.made_by_user_q(user),
+        erase=lambda user: erase_answers(erased_with(user)),
+        effects=lambda user: describe_erasure(erased_with(user)),
+    )
+
+
 TABLES = [
     PersonalDataTable(
         key="registrations",
@@ -78,14 +106,24 @@ TABLES = [
         erase=privacy.erase_registrations_of_user,
         effects=privacy.describe_erasure_of_user,
     ),
-    PersonalDataTable(
+    _answers_table(
         key="call_answers",
-        model="news.CallAnswer",
         title=_("Your answers to partner searches"),
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
-        of=privacy.made_by_user_q,
-        erase=lambda user: erase_answers(CallAnswer.objects.filter(privacy.erased_with_user_q(user))),
-        effects=lambda user: describe_erasure(CallAnswer.objects.filter(privacy.erased_with_user_q(user))),
+        kind=TO_CALL,
+    ),
+    # With only one column of the post, the PDF would label its title “Partner search”.
+    _answers_table(
+        key="survey_answers",
+        title=_("Your answers to surveys"),
+        fields="changed_at post__title_lt post__answer_by member__name name email replies",
+        kind=TO_SURVEY,
+    ),
+    _answers_table(
+        key="refusals",
+        title=_("Declined invitations"),
+        fields="changed_at post__title_lt post__starts_at member__name name email is_withdrawn",
+        kind=IS_REFUSAL,
     ),
 ]
 OF_MEMBER = [
@@ -94,7 +132,21 @@ OF_MEMBER = [
         model="news.CallAnswer",
         title=_("Answers to partner searches"),
         fields="changed_at post__title_lt text is_shared is_for_author is_withdrawn",
-        of="member",
+        of=lambda member: TO_CALL & Q(member=member),
+    ),
+    DownloadTable(
+        key="survey_answers",
+        model="news.CallAnswer",
+        title=_("Answers to surveys"),
+        fields="changed_at post__title_lt post__answer_by replies",
+        of=lambda member: TO_SURVEY & Q(member=member),
+    ),
+    DownloadTable(
+        key="refusals",
+        model="news.CallAnswer",
+        title=_("Declined invitations"),
+        fields="changed_at post__title_lt post__starts_at is_withdrawn",
+        of=lambda member: IS_REFUSAL & Q(member=member),
     ),
     DownloadTable(
         key="call_outcomes",
@@ -111,10 +163,10 @@ WITHOUT_PERSONAL_DATA = {
 RULES = [
     Rule(
         name="registrations",
-        title=_("Registrations for events and answers to partner searches"),
+        title=_("Registrations for events, and answers to partner searches and surveys"),
         effect=_(
-            "Counted from the end of the event or partner search. Names, addresses and answers are erased; which"
-            " members took part stays."
+            "Counted from the end of the event, partner search or survey. Names, addresses and written answers are"
+            " erased; which members took part, and what they chose in a survey, stays."
         ),
         days=730,
         least=30,

@@ -7,23 +7,23 @@ from news.models import CallAnswer
 
 
 def describe_dropped_answers(kept: Member, other: Member) -> list[str]:
-    """Return a sentence for each standing answer that the merge deletes."""
+    """Return a sentence for each standing answer that the merge deletes. Of two refusals, nothing is lost."""
     message = _("Both have answered “%(title)s”. The earlier answer, that of “%(name)s”, is deleted for good.")
     return [
         message % {"title": answer.post.title, "name": answer.member}
         for answer in _surplus_answers(kept, other)
-        if not answer.is_withdrawn
+        if not answer.is_withdrawn and not answer.post.is_event
     ]
 
 
 def keep_one_answer(kept: Member, other: Member) -> None:
-    """Before two members are merged, leave only one answer to each call that both have answered."""
+    """Before two members are merged, leave only one answer to each post that both have answered."""
     for answer in _surplus_answers(kept, other):
         answer.delete()
 
 
 def _surplus_answers(kept: Member, other: Member) -> list[CallAnswer]:
-    """Return the answer that gives way in each call that both members have answered.
+    """Return the answer that gives way in each post that both members have answered.
 
     An answer that was not withdrawn is kept in preference to a withdrawn one. Otherwise the later answer is kept.
     """

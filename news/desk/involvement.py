@@ -1,4 +1,4 @@
-"""How members take part in events, calls and posts, for their overviews and their list at the desk."""
+"""How members take part in events, calls, surveys and posts, for their overviews and their list at the desk."""
 
 from datetime import date, datetime
 from itertools import groupby
@@ -18,6 +18,7 @@ from members.desk.involvement import Activity, Turnout
 from members.models import Member
 from news.events.reports import attendance_caveat, held_events
 from news.models import CallAnswer, CallPartner, Post, Proposal, Registration
+from news.models.answer import TO_CALL, TO_SURVEY
 
 
 def _dated_registrations() -> QuerySet:
@@ -72,16 +73,27 @@ def _event_entry(event: Post, people: list[Registration]) -> Entry:
 
 def _dated_call_answers() -> QuerySet:
     """Return the standing answers to calls, each dated by its last change."""
-    return CallAnswer.objects.standing().annotate(at=F("changed_at"))
+    return CallAnswer.objects.standing().filter(TO_CALL).annotate(at=F("changed_at"))
 
 
 def _call_entries(member: Member) -> list[Entry]:
-    answers = member.call_answers.standing().select_related("post")
+    answers = member.call_answers.standing().filter(TO_CALL).select_related("post")
     return [
         _entry_linking_to_post(
             answer.post, answer.changed_at, "megaphone", _("Answered the partner search"), answer.name
         )
         for answer in answers
+    ]
+
+
+def _dated_survey_answers() -> QuerySet:
+    return CallAnswer.objects.standing().filter(TO_SURVEY).annotate(at=F("changed_at"))
+
+
+def _survey_entries(member: Member) -> list[Entry]:
+    return [
+        _entry_linking_to_post(answer.post, answer.at, "check", _("Answered the survey"), answer.name)
+        for answer in _dated_survey_answers().filter(member=member).select_related("post")
     ]
 
 
@@ -171,6 +183,14 @@ ACTIVITIES = [
         contributions=_dated_call_answers,
         turnout=_turnout_from_entries,
         entries=_call_entries,
+    ),
+    Activity(
+        name="surveys",
+        title=gettext_lazy("Surveys"),
+        area=DeskArea.NEWS,
+        signs=_dated_survey_answers,
+        relation="call_answers",
+        entries=_survey_entries,
     ),
     Activity(
         name="projects",

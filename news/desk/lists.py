@@ -1,4 +1,4 @@
-"""The desk's lists of events, of calls and of pages. Plain news is in the admin's own list."""
+"""The desk's lists of events, of calls, of surveys and of pages. Plain news is in the admin's own list."""
 
 from collections.abc import Mapping
 from typing import cast
@@ -18,6 +18,7 @@ from news.models.event import ATTENDANCE
 
 ROWS_ON_PAGE = 25
 IS_DRAFT = Q(status=Post.Status.DRAFT)
+ANSWER_COUNT = Count("answers", filter=Q(answers__is_withdrawn=False))
 
 
 def _searched_words(request: HttpRequest) -> str:
@@ -52,9 +53,7 @@ def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 
 def call_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """List the open calls, the next to close first, then the drafts, and then the closed calls, latest first."""
-    counted = _posts_matching_search(request).annotate(
-        answer_count=Count("answers", filter=Q(answers__is_withdrawn=False))
-    )
+    counted = _posts_matching_search(request).annotate(answer_count=ANSWER_COUNT)
     calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
     announced = calls.exclude(IS_DRAFT)
     current = {_("Open partner searches"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
@@ -67,6 +66,18 @@ def call_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         current,
         _("Closed partner searches"),
         past,
+    )
+
+
+def survey_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """List the open surveys, the next to close first, then the drafts, and then the closed surveys, latest first."""
+    counted = _posts_matching_search(request).annotate(answer_count=ANSWER_COUNT)
+    surveys = cast(PostQuerySet, counted).filter(is_survey=True).order_by("-answer_by", "-pk")
+    announced = surveys.exclude(IS_DRAFT)
+    current = {_("Open surveys"): announced.open_surveys(), _("Drafts"): surveys.filter(IS_DRAFT)}
+    past = announced.exclude(pk__in=Post.objects.open_surveys())
+    return _render_grouped_list(
+        post_admin, request, "admin/news/post/surveys.html", _("Surveys"), current, _("Closed surveys"), past
     )
 
 

@@ -5,6 +5,7 @@ from django.utils.translation import gettext as _
 
 from members.models import Member
 from news.calls.answers import withdraw
+from news.models.answer import TO_CALL, TO_SURVEY
 
 
 def describe_detaching_member(member: Member) -> list[str]:
@@ -15,15 +16,17 @@ def describe_detaching_member(member: Member) -> list[str]:
         sentences.append(words % {"title": post.title})
     if member.registrations.listed().filter(post__admits_guests=True).exists():
         sentences.append(_("At events that admit guests, its participants stay on the list as guests."))
-    if member.call_answers.standing().exists():
+    if member.call_answers.standing().filter(TO_CALL).exists():
         sentences.append(_("Its answers to partner searches are withdrawn."))
+    if member.call_answers.standing().filter(TO_SURVEY).exists():
+        sentences.append(_("Its answers to surveys no longer count."))
     if member.partnerships.exists():
         sentences.append(_("It is removed from the outcomes of partner searches."))
     return sentences
 
 
 def detach_mistaken_member(member: Member) -> None:
-    """Unlink a member that was entered by mistake from its posts and from outcomes, and withdraw its answers to calls.
+    """Unlink a member that was entered by mistake from its posts and from outcomes, and withdraw all its answers.
 
     At events that admit guests, its registered people become guests.
     """

@@ -1,7 +1,7 @@
 """The answers of members to posts, and the members that took part in the outcomes of calls for partners."""
 
 from django.db import models
-from django.db.models import UniqueConstraint
+from django.db.models import Q, UniqueConstraint
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -10,6 +10,10 @@ from members.models import Member, User
 from news.models.questions import RepliesField
 
 ANSWER_LENGTH = 500
+# The three meanings of a row. In earlier versions, a call could become news and keep its answers.
+TO_CALL = Q(post__is_event=False, post__is_survey=False)
+TO_SURVEY = Q(post__is_survey=True)
+IS_REFUSAL = Q(post__is_event=True)
 
 
 class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):

@@ -20,7 +20,11 @@ class SurveyKind(PostKind):
     asks_questions = True
     is_only_for_members = True
 
+    desk_section = "events"
+    desk_list_url_name = "admin:news_post_surveys"
+    desk_list_title = _("Surveys")
     steps = steps.STEPS
+    overview_template = "admin/news/survey/overview.html"
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
         return overview.overview_context(self.post)

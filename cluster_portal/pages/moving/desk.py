@@ -36,7 +36,7 @@ from cluster_portal.pages.moving.tables import build_notes_of_people, lasting_st
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, Payment, Transfer, User, YearlyFigures
 from members.people.trial_people import roles_added_by_hand
 from members.permissions import logged_in_user_or_403
-from news.models import Post, Registration
+from news.models import CallAnswer, Post, Registration
 
 TITLE = _("Move to a server")
 # The session keeps the ticks, because the coordinator may correct something and download the file again.
@@ -159,6 +159,7 @@ def _describe_move() -> dict[str, object]:
         _("Payments"): Payment.objects.count(),
         _("Yearly figures"): YearlyFigures.objects.count(),
         _("Registrations"): Registration.objects.count(),
+        _("Members’ answers"): CallAnswer.objects.standing().count(),
         _("Tasks"): Task.objects.count(),
         _("Scheduled departures"): Departure.objects.waiting().count(),
     }

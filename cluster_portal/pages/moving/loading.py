@@ -87,8 +87,9 @@ def must_be_published_again(post: Post) -> bool:
     if post.status == Post.Status.DRAFT:
         return False
     is_coming_event = post.is_event and not post.has_begun
-    is_current_call = post.is_call and post.answer_by is not None and post.answer_by >= timezone.localdate()
-    return post.is_scheduled or is_coming_event or is_current_call
+    asks_members = post.is_call or post.is_survey
+    is_still_asking = asks_members and post.answer_by is not None and post.answer_by >= timezone.localdate()
+    return post.is_scheduled or is_coming_event or is_still_asking
 
 
 @transaction.atomic

@@ -17,6 +17,7 @@ from cluster_portal.desk.rows import Row, Source, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, NewEntry
 from news.desk.start_page import POST_PAGE, TITLE
 from news.models import CallAnswer, Post
+from news.models.answer import TO_CALL
 
 _ANSWERS = CallAnswer.objects.filter(post=OuterRef("pk"))
 ANSWER_COUNT = count_subquery(_ANSWERS.standing())
@@ -60,7 +61,7 @@ WAITING = [
         name="calls-answered",
         title=_("Read the answers to the partner searches"),
         records=lambda user: _answered_calls_without_outcome(),
-        only_if=lambda: CallAnswer.objects.filter(post__outcome=""),
+        only_if=lambda: CallAnswer.objects.filter(TO_CALL, post__outcome=""),
         page=POST_PAGE,
         label=TITLE,
         moment="moved_at",

@@ -76,7 +76,7 @@ def build_rescheduled_copy(event: Post, start: datetime) -> Post:
     return copy
 
 
-def _copy_files(documents: Iterable[Document], post: Post) -> None:
+def copy_files(documents: Iterable[Document], post: Post) -> None:
     """Attach a copy of each file to the post. They cannot be shared, because a file is deleted with its row."""
     for document in documents:
         with document.file.open() as stored:
@@ -182,7 +182,7 @@ class CopyEvent(Step[Post]):
         lock_table(Post)
         copy.slug = Post.free_slug(copy.title_lt)
         copy.save()
-        _copy_files(self.record.documents.filter(pk__in=self.cleaned_data.get("copied_files", [])), copy)
+        copy_files(self.record.documents.filter(pk__in=self.cleaned_data.get("copied_files", [])), copy)
         return copy
 
     def success_url(self) -> str:

@@ -144,6 +144,16 @@ def test_what_members_have_yet_to_hear_of_arrives_as_a_draft(moving, client):
     assert Task.objects.count() == 3
 
 
+def test_an_open_survey_arrives_as_a_draft_with_its_questions_and_without_the_trials_answers(moving, client):
+    with moving():
+        survey = factories.survey()
+        survey.answers.create(member=factories.member(), replies={survey.asked[0].label_lt: "Žuvies"})
+        assert "Narių atsakymai: 1" in words_of(client.get(PAGE))
+    moved = Post.objects.get()
+    assert (moved.status, moved.is_survey, moved.questions) == ("draft", True, survey.questions)
+    assert not moved.answers.exists()
+
+
 def test_a_record_whose_file_is_missing_is_named_instead_of_a_download(client, superuser, founders):
     client.force_login(superuser)
     factories.member("Alfa", logo="logos/lost.png")

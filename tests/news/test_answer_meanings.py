@@ -1,0 +1,89 @@
+"""Tests that an answer to a survey and a refusal of an invitation are never taken for an answer to a call."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from members.desk.involvement import ACTIVITIES, took_part_in_year_q
+from members.desk.merging import merge_members
+from members.models import Member, User
+from members.privacy.download import read_tables, translated_column_label
+from members.privacy.erasure import anonymise, describe_erasure_effects
+from news import privacy
+from news.calls.answers import save_answer
+from news.calls.merging import describe_dropped_answers
+from news.models import CallAnswer
+from news.respondents import Respondent
+from tests.support import factories
+from tests.support.news.questions import DIET, ROOM
+
+pytestmark = pytest.mark.django_db
+CHOICES = {ROOM.label_lt: ["Dvivietis"]}
+REPLIES = {DIET.label_lt: "Žuvies", **CHOICES}
+ALFA = Respondent("alfa@example.org")
+
+
+@pytest.fixture
+def survey(members):
+    """Return a survey that Alfa has answered. Alfa has also declined an event."""
+    post = factories.survey()
+    save_answer(post, members["Alfa"], "", ALFA, replies=REPLIES)
+    save_answer(factories.event(), members["Alfa"], "", ALFA)
+    return post
+
+
+def row_counts(tables, whose) -> dict[str, int]:
+    return {table.key: len(rows) for table, rows in read_tables(tables, whose) if rows}
+
+
+def test_only_the_survey_is_activity_and_neither_is_in_the_yearly_report(survey, members):
+    assert [activity.name for activity in ACTIVITIES if activity.signs().exists()] == ["surveys"]
+    entries = [entry for activity in ACTIVITIES for entry in activity.entries(members["Alfa"])]
+    assert [entry.what for entry in entries] == ["Atsakė į apklausą"]
+    assert not Member.objects.filter(took_part_in_year_q(timezone.localdate().year)).exists()
+
+
+def test_a_merge_keeps_the_later_answer(survey, members, coordinator):
+    alfa, beta = members["Alfa"], members["Beta"]
+    for post in list(alfa.call_answers.values_list("post", flat=True)):
+        CallAnswer.objects.create(post_id=post, member=beta, replies=CHOICES)
+    [sentence] = describe_dropped_answers(alfa, beta)
+    assert survey.title in sentence
+    merge_members(alfa, beta, {}, coordinator)
+    assert list(survey.answers.values_list("member", "replies")) == [(alfa.pk, CHOICES)]
+
+
+def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
+    user = User.objects.get(email=ALFA.email)
+    preview = " ".join(describe_erasure_effects(user))
+    assert "Pasirinkti variantai išlieka" in preview
+    assert "negali dalyvauti" in preview
+    assert "partnerių" not in preview
+    anonymise(user, coordinator)
+    assert list(CallAnswer.objects.values_list("name", "email", "replies")) == [("", "", CHOICES), ("", "", {})]
+
+
+def test_the_retention_period_begins_at_the_end_and_covers_entered_texts(survey, members):
+    month = timedelta(days=30)
+    long_ago = timezone.now() - 2 * month
+    closed = factories.survey("closed", answer_by=long_ago.date())
+    save_answer(closed, members["Beta"], "", replies=REPLIES)
+    save_answer(factories.event("past", starts_at=long_ago), members["Alfa"], "", ALFA)
+    CallAnswer.objects.update(changed_at=long_ago)
+    assert [answer.post.slug for answer in privacy.old_answers(month)] == ["closed", "past"]
+    privacy.erase_old_responses(month)
+    assert closed.answers.get().replies == CHOICES
+    assert not privacy.old_answers(month).exists()
+
+
+def test_the_downloads_keep_them_apart_and_a_colleagues_change_is_not_the_persons(survey, members):
+    user = User.objects.get(email=ALFA.email)
+    assert row_counts(privacy.TABLES, user) == {"survey_answers": 1, "refusals": 1}
+    assert row_counts(privacy.OF_MEMBER, members["Alfa"]) == {"survey_answers": 1, "refusals": 1}
+    for table in privacy.TABLES + privacy.OF_MEMBER:
+        if table.key in ("survey_answers", "refusals"):
+            assert "paieška" not in translated_column_label(table, "post__title_lt")
+    survey.answers.update(account=user)
+    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES)
+    assert row_counts(privacy.TABLES, user) == {"refusals": 1}
