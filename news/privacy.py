@@ -17,7 +17,7 @@ from members.privacy.table_types import DownloadTable, PersonalDataTable
 from news.calls.privacy import describe_erasure, erase_answers
 from news.events import privacy
 from news.events.registering import anonymise_registrations
-from news.models import CallAnswer, Registration
+from news.models import CallAnswer, Post, Registration
 from news.models.answer import IS_REFUSAL, TO_CALL, TO_SURVEY
 from news.respondents import Respondent
 
@@ -101,7 +101,7 @@ TABLES = [
         key="registrations",
         model="news.Registration",
         title=_("Your registrations for events"),
-        fields="created_at post__title_lt name email member__name organisation status attended",
+        fields="created_at post__title_lt name email member__name organisation status attended replies",
         of=privacy.made_by_user_q,
         erase=privacy.erase_registrations_of_user,
         effects=privacy.describe_erasure_of_user,
@@ -162,7 +162,7 @@ WITHOUT_PERSONAL_DATA = {
 }
 RULES = [
     Rule(
-        name="registrations",
+        name=privacy.REGISTRATIONS_RULE,
         title=_("Registrations for events, and answers to partner searches and surveys"),
         effect=_(
             "Counted from the end of the event, partner search or survey. Names, addresses and written answers are"
@@ -173,5 +173,16 @@ RULES = [
         most=3650,
         count=_count_old_responses,
         erase=erase_old_responses,
-    )
+    ),
+    Rule(
+        name=privacy.REPLIES_RULE,
+        title=_("Answers to an event’s questions"),
+        effect=_("Counted from the end of the event, or from its cancellation. The registrations stay."),
+        days=30,
+        least=30,
+        most=730,
+        count=lambda retention: privacy.registrations_with_old_replies(retention).count(),
+        erase=privacy.erase_old_replies,
+        applies=lambda: Post.objects.filter(is_event=True).exclude(questions=[]).exists(),
+    ),
 ]

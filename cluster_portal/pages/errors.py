@@ -9,7 +9,7 @@ from django.contrib import messages
 from django.core.validators import slug_re
 from django.db import InterfaceError, OperationalError
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.urls import is_valid_path
 from django.utils.text import slugify
@@ -19,6 +19,7 @@ from django.views import csrf, defaults
 from cluster_portal.base.database import is_database_outage
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.uploads.files import NoStorage
+from news.questions.asking import typed_replies
 from news.slugs import find_public_post
 
 # The disk is full, over its quota or read-only.
@@ -70,4 +71,6 @@ def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
         if input_was_stored:
             messages.warning(request, _("The form had expired, so nothing is saved yet."))
             return back_to_form
+    if is_same_origin and (typed := typed_replies(request.POST)):
+        return render(request, "403_csrf.html", {"typed": typed}, status=403)
     return csrf.csrf_failure(request, reason)

@@ -25,6 +25,7 @@ from news.events.desk.coming import RecordRefusal, RemoveRefusal, clear_refusals
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing, describe_working_group
+from news.events.desk.replies import EnterReplies
 from news.events.desk.steps import STEPS
 from news.events.organisations import render_attending_members
 from news.events.outsiders import addresses_of_outsiders
@@ -128,6 +129,7 @@ class EventKind(PostKind):
         **STEPS,
         "copy": CopyEvent,
         "head-count": EnterHeadCount,
+        "enter-replies": EnterReplies,
         "refusal": RecordRefusal,
         "remove-refusal": RemoveRefusal,
     }

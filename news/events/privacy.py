@@ -1,4 +1,9 @@
-"""Erasing a person from the lists of events, while the colleagues whom they registered keep their places."""
+"""Erasing a person from the lists of events, while the colleagues whom they registered keep their places.
+
+The answers to an event's questions have a shorter retention period of their own.
+"""
+
+from datetime import date, timedelta
 
 from django.apps import apps
 from django.db import transaction
@@ -6,12 +11,16 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.operations.retention import retention_days_by_rule
 from members.models import Representative, User
 from members.people.email_addresses import answers_by_old_address, current_and_past_addresses
 from members.privacy.table_types import user_email_addresses
 from news.events import registering
 from news.events.namesakes import is_same_name, registrations_matching_name
 from news.models import Post, Registration
+
+REGISTRATIONS_RULE = "registrations"
+REPLIES_RULE = "event-answers"
 
 
 def made_by_user_q(user: User) -> Q:
@@ -73,7 +82,8 @@ def erase_own_registrations(made_by: Q, name: str) -> int:
     """Erase the personal data in a person's own event registrations, and return their number.
 
     `made_by` and `name` identify the person. Their places at coming events go to the waiting list. The registrations
-    that they made for colleagues stay, but lose the person's email address.
+    that they made for colleagues stay, but lose the person's email address. Their answers are about the colleagues, and
+    stay for the staff alone.
     """
     theirs = Registration.objects.filter(made_by)
     registering.lock_posts_of_registrations(theirs)
@@ -99,6 +109,28 @@ def erase_registrations_of_user(user: User) -> None:
     with_namesake = [role.member_id for role in others if is_same_name(role.user.get_full_name(), name)]
     pks = [row.pk for row in rows.exclude(member__in=with_namesake) if is_same_name(row.name, name)]
     registering.anonymise_registrations(Registration.objects.filter(pk__in=pks))
+
+
+def last_day_of_replies(event: Post) -> date:
+    """Return the last day on which the event's answers are kept. They also go with the names, if those go sooner."""
+    days = retention_days_by_rule()
+    by_own_rule = timezone.localdate(event.cancelled_at or event.ends_at) + timedelta(days=days[REPLIES_RULE])
+    return min(by_own_rule, timezone.localdate(event.ends_at) + timedelta(days=days[REGISTRATIONS_RULE]))
+
+
+def registrations_with_old_replies(retention: timedelta) -> QuerySet[Registration]:
+    """If the post has stopped being an event, the period also counts from the day of the registration."""
+    cutoff = timezone.localdate() - retention
+    is_old = Q(post__ends_at__date__lt=cutoff) | Q(post__cancelled_at__date__lt=cutoff)
+    return Registration.objects.filter(is_old | Q(post__is_event=False, created_at__date__lt=cutoff)).exclude(
+        replies={}
+    )
+
+
+@transaction.atomic
+def erase_old_replies(retention: timedelta) -> int:
+    rows = registrations_with_old_replies(retention)
+    return rows.filter(post__in=registering.lock_posts_of_registrations(rows)).update(replies={})
 
 
 def registered_by_themselves() -> QuerySet:

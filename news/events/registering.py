@@ -21,6 +21,7 @@ from news.events.namesakes import deduplicate_names, find_duplicate_registration
 from news.events.outsiders import registrations_of_outsiders
 from news.mail.emails import cancel_unsent_announcements, requeue_invitations_if_edited, requeue_unsent_invitations
 from news.models import Post, Registration
+from news.models.questions import Replies
 from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent
 
@@ -72,28 +73,33 @@ def register(
     *,
     member_pk: int | None = None,
     account: User | None = None,
+    replies: Replies | None = None,
 ) -> list[Registration]:
     """Give the named people places, or put them on the waiting list, and return the new registrations.
 
     `person` is the one who registers them, and is emailed a confirmation in `language`. `organisation` is stored only
     if `person` acts for no member. If they act for several, `member_pk` says for which one the people come.
-    Pass their `account` if they are logged in.
+    Pass their `account` if they are logged in. `replies` are one person's answers to the questions that `post` has.
 
     Somebody who is already on the list gets no second registration. Their existing one may move to `person`'s email
-    address, for example if it had none, and is not returned.
+    address, for example if it had none, and is not returned. Its answers are then replaced, so that `person` cannot
+    read what somebody else has written.
 
     Raises RegistrationRefused if registration is closed, `person` may not register, or the email address would have
-    more than `NAMES_MAX` registrations.
+    more than `NAMES_MAX` registrations, or if `replies` cannot be saved.
     """
     # Lock the account, the members and the post. A loss of access locks them in this order, so the two cannot deadlock.
     if account:
         lock_for_share(User.objects.filter(pk=account.pk))
     lock_for_share(members_represented_by(person.email))
+    shown_questions = post.questions
     post = lock_post(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
     if why := why_cannot_register(post, person):
         raise RegistrationRefused(why)
+    if replies and post.questions != shown_questions:
+        raise RegistrationRefused(_("This page was out of date, so nothing was done. Check it and try again."))
 
     member = person.member()
     if member_pk:
@@ -105,6 +111,7 @@ def register(
     taken_over = []
     for name in deduplicate_names(names):
         row = Registration(name=name, email=person.email, account=account, language=language, member=member)
+        row.replies = replies or {}
         if member is None:
             row.organisation = organisation
         known = find_duplicate_registration(post, row, members)
@@ -112,6 +119,13 @@ def register(
             new.append(row)
         elif _may_take_over_registration(person, members, row, known) and known not in taken_over:
             taken_over.append(known)
+        # Only one's own answers are compared, to let a double press pass. Anybody else's could be guessed that way.
+        elif replies and (known.email != person.email or known.replies != replies):
+            message = _(
+                "%(name)s is on the list already, so these answers were not saved. Whoever made that registration can"
+                " change its answers. To register a namesake, add a middle name or an initial."
+            )
+            raise RegistrationRefused(message % {"name": name})
 
     added = len(new) + len(taken_over)
     if added and added + post.registrations.active().filter(email=person.email).count() > NAMES_MAX:
@@ -123,7 +137,8 @@ def register(
         row.account = account
         row.language = language
         row.member = row.member or member
-        row.save(update_fields=["email", "account", "language", "member"])
+        row.replies = replies or {}
+        row.save(update_fields=["email", "account", "language", "member", "replies"])
     if taken_over:
         emails.notify_of_registration(post, taken_over)
     if not new:
@@ -222,14 +237,15 @@ def fill_places_from_waiting_list(post: Post) -> list[Registration]:
 
 
 def set_status(rows: Sequence[Registration], status: str) -> None:
-    """Store a new status for these registrations, without emailing anybody. Cancelling also clears `attended`.
+    """Store a new status for these registrations, without emailing anybody.
 
-    The instances in `rows` are not updated.
+    Cancelling also clears `attended` and erases the answers. The instances in `rows` are not updated.
     """
-    values = {"status": status, "changed_at": timezone.now()}
+    values: dict[str, object] = {"status": status, "changed_at": timezone.now()}
     if status == State.CANCELLED:
         # A person who cancels did not attend, even if somebody ticked their name that morning.
         values["attended"] = False
+        values["replies"] = {}
     Registration.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
 
 
@@ -312,7 +328,7 @@ def anonymise_registrations(rows: QuerySet[Registration]) -> int:
     for post in lock_posts_of_registrations(rows):
         if post.is_ahead:
             set_status(list(rows.filter(post=post)), State.CANCELLED)
-        count += rows.filter(post=post).update(name="", email="", account=None, organisation="")
+        count += rows.filter(post=post).update(name="", email="", account=None, organisation="", replies={})
         fill_places_from_waiting_list(post)
     return count
 
@@ -322,14 +338,16 @@ def move_registrations_to_address(rows: QuerySet[Registration], new: str) -> Non
     """Move these registrations to the email address `new`.
 
     If `new` has already registered the same name for an event, the person keeps the registration that has an attendance
-    or a place, or else the earlier one. The other is cancelled, and its place goes to the waiting list.
+    or a place, or else the earlier one. The other is cancelled, and its place goes to the waiting list. Its
+    answers fill the gaps in the one that stays.
     """
     rows = rows.exclude(email=new.lower())
     for post in lock_posts_of_registrations(rows):
         known = post.registrations.listed().filter(email=new.lower())
         for row, other in product(rows.filter(post=post).exclude(status=State.CANCELLED), known):
             if is_same_name(row.name, other.name):
-                worse = min(row, other, key=lambda one: (one.attended, one.has_place, -one.pk))
+                worse, better = sorted((row, other), key=lambda one: (one.attended, one.has_place, -one.pk))
+                post.registrations.listed().filter(pk=better.pk).update(replies=worse.replies | better.replies)
                 set_status([worse], State.CANCELLED)
         rows.filter(post=post).update(email=new.lower())
         fill_places_from_waiting_list(post)

@@ -117,3 +117,13 @@ class Registration(models.Model):
     def comes_from(self) -> str:
         """Return the person's organisation: the member's name, or the name that a guest entered."""
         return self.member.name if self.member else self.organisation
+
+    @property
+    def replies_in_words(self) -> list[tuple[str, str]]:
+        """Return each answered question with its reply, in the post's order and the current language."""
+        answered = [question for question in self.post.asked if question.label_lt in self.replies]
+        return [(question.label, question.reply_in_words(self.replies)) for question in answered]
+
+    @property
+    def unanswered_count(self) -> int:
+        return sum(question.label_lt not in self.replies for question in self.post.asked)

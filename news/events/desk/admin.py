@@ -20,7 +20,7 @@ from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member
 from news.events import registering
-from news.events.namesakes import find_duplicate_registration, validate_name
+from news.events.namesakes import find_duplicate_registration, is_same_name, validate_name
 from news.models import Registration
 
 
@@ -31,6 +31,17 @@ class CorrectionForm(EditForm):
     """
 
     prompts = {"name": _("Enter the first and last name.")}
+
+    # Only she can tell a corrected name from a substitute, who must not inherit the answers.
+    renamed = forms.ChoiceField(
+        label=_("If you change the name"),
+        choices=[
+            ("same", _("It is the same person: keep the answers")),
+            ("other", _("It is somebody else: erase the answers")),
+        ],
+        required=False,
+        widget=forms.RadioSelect,
+    )
 
     class Meta:
         model = Registration
@@ -54,6 +65,11 @@ class CorrectionForm(EditForm):
         corrected = Registration(stored.pk, email=stored.email, **{name: typed[name] for name in self.names})
         if find_duplicate_registration(stored.post, corrected):
             raise forms.ValidationError(gettext("%(name)s is on the list already.") % {"name": typed["name"]})
+        if stored.replies and not is_same_name(stored.name, typed["name"]):
+            if not typed["renamed"]:
+                self.add_error("renamed", gettext("Choose what happens to the answers."))
+            elif typed["renamed"] == "other":
+                stored.replies = {}
         return typed
 
 
@@ -74,6 +90,12 @@ class RegistrationAdmin(DeskAdmin):
     search_help_text = _("Search by name or email address")
     fields = ["name", "member", "organisation", "email", "status", "created_at"]
     readonly_fields = ["email", "status", "created_at"]
+
+    def get_fields(self, request: HttpRequest, obj: Registration | None = None) -> list[str]:
+        name, *others = self.fields
+        if obj and obj.replies:
+            return [name, "renamed", *others]
+        return self.fields
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters that may filter the list, adding `post__in` for the yearly report's links."""

@@ -26,7 +26,16 @@ from news.mail import audiences
 from news.models import TEXTS, Document, Post
 
 # The link to join online is not among these, because the earlier participants have it and it may have expired.
-COPIED_FIELDS = [*TEXTS, "venue", "places", "admits_guests", "members_only", "member_id", "invited_area_id"]
+COPIED_FIELDS = [
+    *TEXTS,
+    "venue",
+    "places",
+    "admits_guests",
+    "members_only",
+    "member_id",
+    "invited_area_id",
+    "questions",
+]
 EDIT_BUTTON = "_edit"
 WEEK = timedelta(days=7)
 
@@ -153,6 +162,8 @@ class CopyEvent(Step[Post]):
             gettext("The copy is a draft with the same texts, pictures, venue and places, and without participants."),
             gettext("The event was set for %(time)s. The copy lasts just as long.") % {"time": event.when},
         ]
+        if event.questions:
+            sentences.append(gettext("The questions are copied, without their answers."))
         if event.last_day:
             sentences.append(gettext("The last day to register moves with the start."))
         if event.online_url:

@@ -7,6 +7,7 @@ from cluster_portal.reports.documents import render_branded_pdf
 from members.import_export.downloads import build_workbook, column_title
 from news.events.desk import door, meeting
 from news.models import Post, Registration
+from news.questions.results import with_reply_columns
 
 # The sign-in sheet has this many empty lines for people who come without registering.
 BLANK_LINES = 5
@@ -51,6 +52,7 @@ def _render_sheet(post: Post, columns: list[str], rows: list[list[str]], caveat:
 def registrations_workbook(post: Post) -> bytes:
     """Return an XLSX file with all registrations, including cancelled ones, in the order in which they were made."""
     columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
+    registrations = list(post.registrations.select_related("member"))
     rows = [
         [
             str(row),
@@ -61,9 +63,10 @@ def registrations_workbook(post: Post) -> bytes:
             _attendance_label(row, post),
             f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
         ]
-        for row in post.registrations.select_related("member")
+        for row in registrations
     ]
-    return build_workbook([[column_title(Registration._meta.get_field(name)) for name in columns], *rows])
+    heading = [column_title(Registration._meta.get_field(name)) for name in columns]
+    return build_workbook(with_reply_columns([heading, *rows], post, registrations))
 
 
 def _attendance_label(row: Registration, post: Post) -> str:

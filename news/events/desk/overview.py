@@ -13,6 +13,7 @@ from news.desk.actions import Action, invite_action
 from news.desk.mailings import mailings_to_respondents
 from news.events.desk import door, meeting
 from news.events.desk.head_count import EnterHeadCount
+from news.events.desk.replies import describe_retention_of_replies, replies_context
 from news.events.desk.steps import AddAttendee
 from news.events.status_labels import StatusLabel, event_state_label
 from news.mail.inviting import InvitationsSent, has_uninvited_new_group, summarise_sent_invitations
@@ -51,6 +52,9 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
         values["adding"] = AddAttendee(record=post)
     if not EnterHeadCount.obstacle(post):
         values["counting"] = _head_count_action(post)
+    values |= replies_context(post)
+    if post.questions and request.GET.get("tab") == "answers":
+        values["tab"] = "answers"
     return values | {
         "figures": headline_figures(post, counts),
         "turnout": meeting.count_members(post),
@@ -185,7 +189,7 @@ def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | No
         actions.append(Action(gettext("Copy to a new date"), url, "copy"))
     if is_held and post.is_over and counts.participants:
         url = reverse("admin:news_post_xlsx", args=[post.pk])
-        actions.append(Action(gettext("Download the list"), url, "download"))
+        actions.append(Action(gettext("Download the list"), url, "download", describe_retention_of_replies(post)))
     if not counts.present and not EnterHeadCount.obstacle(post):
         actions.append(_head_count_action(post))
     return actions

@@ -232,7 +232,7 @@ def test_no_form_takes_a_phone_or_an_address_for_a_name(typed):
     data = {"name": typed, "names": typed, "email": "ona@example.org"}
     for form in (
         registration_views.AskForLinkForm(data),
-        registration_views.RegistrationForm(data),
+        registration_views.RegistrationForm(data, state=""),
         AddAttendee(data, record=event),
         CorrectionForm(data, instance=row),
     ):
