@@ -28,13 +28,14 @@ def readable_documents(user: User | AnonymousUser) -> DocumentQuerySet:
 
     Staff may also download the files of drafts, but these are not listed, so that staff see what members see.
     """
-    return Document.objects.filter(post__in=readable_posts(user)).newest_first()
+    return Document.objects.filter(post__in=readable_posts(user).findable()).newest_first()
 
 
 @cached_part
 def render_documents_card(*, is_for_member: bool) -> SafeString:
     """Render the card of the newest files for the members' start page. Pass the reader's `may_read_for_members`."""
-    files = Document.objects.filter(post__in=Post.objects.for_reader(is_for_member=is_for_member)).newest_first()
+    posts = Post.objects.for_reader(is_for_member=is_for_member).findable()
+    files = Document.objects.filter(post__in=posts).newest_first()
     return render_to_string("news/documents/newest.html", {"documents": files[:ON_START_PAGE]})
 
 

@@ -158,6 +158,15 @@ class PostKind:
         """Return the sentences that the coordinator should read before publishing the post."""
         return []
 
+    def publishing_obstacles(self, *, may_email_all: bool) -> list[str]:
+        """Return why a user, who may or may not email all members, cannot publish the post."""
+        return []
+
+    @property
+    def is_emailed(self) -> bool:
+        """Return whether publishing can email the post. `PostQuerySet.emailable` selects the same posts."""
+        return self.is_news or self.is_inviting
+
     def why_too_late(self, at: datetime) -> str:
         """Return why the post cannot be scheduled for the time `at`, or an empty string if it can."""
         return ""
@@ -168,8 +177,8 @@ class PostKind:
 
     # Public pages
 
-    # Whether posts of this kind appear in the lists of news, the feed and the news API, and are emailed. Other posts
-    # have no date, no dated corrections and no member that they are about.
+    # Whether posts of this kind appear in the lists of news, the feed and the news API, and are emailed as news.
+    # Other posts have no date, no dated corrections and no member that they are about.
     is_news: ClassVar[bool] = True
     # The name of the URL of the post's page. Its only argument is the slug.
     url_name: ClassVar[str] = "news:detail"

@@ -51,7 +51,7 @@ def _posts_with_unqueued_emails() -> QuerySet[Post]:
     for kind in registered_kinds():
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
-    return Post.objects.live().in_news().filter(has_recipients, mailed_at=None, cancelled_at=None)
+    return Post.objects.live().emailable().filter(has_recipients, mailed_at=None, cancelled_at=None)
 
 
 def is_about_to_be_announced(post: Post) -> bool:

@@ -35,7 +35,7 @@ def search(request: HttpRequest) -> HttpResponse:
     q, too_long = clean_query_with_warning(request.GET.get("q", ""))
     typed = query_words(q)
     members = Member.objects.public()
-    posts = Post.objects.visible_to(request.user).defer("search_vector").prefetch_related("invited_area")
+    posts = Post.objects.visible_to(request.user).findable().defer("search_vector").prefetch_related("invited_area")
     documents = readable_documents(request.user).prefetch_related("post")
     # The extra document tells whether there are more than the page shows.
     found_documents = list(documents.named(typed)[: DOCUMENTS_SHOWN + 1])

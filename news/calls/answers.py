@@ -1,13 +1,32 @@
 """Saves and withdraws the answers of members."""
 
 from django.db.models import QuerySet
+from django.shortcuts import get_object_or_404
 from django.utils import timezone
 
+from cluster_portal.base.database import lock_for_share
 from members.models import Member, User
+from members.people.represented import members_represented_by
 from news.calls import forwarding
 from news.models import CallAnswer, Post
 from news.models.questions import Replies
 from news.respondents import Respondent
+
+
+def lock_for_answering(
+    post: Post, member: Member, person: Respondent, account: User | None
+) -> tuple[Post, Member | None]:
+    """Return the locked post, and the member unless the person has ceased to act for it.
+
+    The account, the member and the post are locked in this order. A merge and a loss of access keep it too, so none
+    deadlock.
+    """
+    post.render_ahead()
+    if account:
+        lock_for_share(User.objects.filter(pk=account.pk))
+    has_access = lock_for_share(members_represented_by(person.email).filter(pk=member.pk))
+    locked = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
+    return locked, member if has_access else None
 
 
 def save_answer(

@@ -8,18 +8,17 @@ from django.contrib import messages
 from django.contrib.auth.models import AnonymousUser
 from django.db import transaction
 from django.http import HttpRequest, HttpResponseBase, QueryDict
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import OptimisticLockForm, hash_field_values
 from cluster_portal.base.required import require_not_none
 from members.models import Member, User
 from members.people.represented import members_of_address, members_represented_by
 from members.permissions import may_read_for_members
-from news.calls.answers import save_answer, withdraw
+from news.calls.answers import lock_for_answering, save_answer, withdraw
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.permissions import readable_posts
@@ -167,16 +166,9 @@ def handle_answer_form(
         data = request.POST
 
     account = person.logged_in_account(request.user)
-    represented = members_represented_by(person.email)
-    member = next((one for one in represented if str(one.pk) == data.get("member")), None)
+    member = next((one for one in members_represented_by(person.email) if str(one.pk) == data.get("member")), None)
     if is_sent and member:
-        post.render_ahead()
-        # Lock the account, the member and the post. A merge and a loss of access keep this order too, so none deadlock.
-        if account:
-            lock_for_share(User.objects.filter(pk=account.pk))
-        if not lock_for_share(represented.filter(pk=member.pk)):
-            member = None
-        post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
+        post, member = lock_for_answering(post, member, person, account)
 
     form = None
     if member and member != post.source:

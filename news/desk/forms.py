@@ -188,6 +188,12 @@ class PostForm(EditForm):
             self.confirm_making_public()
         if "questions" in self.changed_data and not self.errors:
             self.confirm_losing_replies()
+        if not self.errors and self.instance.to_members_by_id and "invited_area" in self.changed_data:
+            message = gettext(
+                "The invitations have not gone out yet, and would now go to other members than you confirmed. If that"
+                " is what you want, save again."
+            )
+            self.require_resubmit_to_confirm("asked_group", "invited_area", message)
         self.kind.finish_cleaning(self)
         return cleaned
 

@@ -46,6 +46,8 @@ class PublishOldNews(Step[Post]):
         """Refuse a post that has appeared or has no date, and one about which somebody still has to be emailed."""
         if not record.is_hidden:
             return gettext("It is published already.")
+        if record.is_survey:
+            return gettext("A survey cannot be published with a past date.")
         if not record.kind.is_news:
             return gettext("A page has no date.")
         if record.is_ahead or record.takes_answers:

@@ -27,8 +27,8 @@ def publish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     step = PublishStep(
         submitted_data(request), posts, may_email_all=may_email_all_members(request.user), may_be_old=may_be_old
     )
-    if TEST_BUTTON in request.POST and posts.in_news().exists():
-        _send_test_emails(request, posts.in_news())
+    if TEST_BUTTON in request.POST and posts.emailable().exists():
+        _send_test_emails(request, posts.emailable())
     return post_admin.run_step(request, step)
 
 

@@ -84,16 +84,10 @@ class EventKind(PostKind):
 
     @classmethod
     def finish_cleaning(cls, form: PostForm) -> None:
-        """Ask for a confirmation if other members would be invited, or a postponed event would stay closed."""
+        """Ask for a confirmation if a postponed event would stay closed."""
         if form.cleaned_data.get("invited_area"):
             # An earlier event's waiting list may have people from outside the group.
             form.instance.waiting_list_of = None
-        if not form.errors and form.instance.to_members_by_id and "invited_area" in form.changed_data:
-            message = gettext(
-                "The invitations have not gone out yet, and would now go to other members than you confirmed. If that"
-                " is what you want, save again."
-            )
-            form.require_resubmit_to_confirm("asked_group", "invited_area", message)
         if not form.errors and validation.is_postponed_with_expired_deadline(form.cleaned_data, form.instance):
             message = gettext(
                 "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
@@ -117,7 +111,8 @@ class EventKind(PostKind):
             clear_refusals_if_moved(request, post, before)
             notify_of_change(request, post, before)
         if post.invited_area_id != before.invited_area_id and has_uninvited_new_group(post):
-            lead_to_inviting(request, post)
+            message = gettext("You have changed who the event is for. Some of these members have not been invited yet.")
+            lead_to_inviting(request, post, message)
 
     # The rest of the desk
 

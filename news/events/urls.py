@@ -7,6 +7,7 @@ from news.calls import author_views
 from news.calls import views as calls
 from news.events import registration_views, views
 from news.mail import links
+from news.surveys import views as surveys
 
 app_name = "events"
 urlpatterns = [
@@ -16,4 +17,5 @@ urlpatterns = [
     path(pgettext_lazy("url", "<slug:slug>/registration/"), registration_views.registration_view, name="registration"),
     path(pgettext_lazy("url", "<slug:slug>/answer/"), calls.logged_in_answer_view, name="answer"),
     path(pgettext_lazy("url", "<slug:slug>/close/"), author_views.close_call_view, name="close"),
+    path(pgettext_lazy("url", "<slug:slug>/survey/"), surveys.logged_in_survey_view, name="survey"),
 ]

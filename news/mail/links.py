@@ -26,7 +26,7 @@ CLOSED_LINK_TEMPLATE = "news/closed_link.html"
 
 @moves_url_token_to_cookie
 def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
-    """Let the holder of a signed token register for an event or answer a call.
+    """Let the holder of a signed token register for an event, or answer a call or a survey.
 
     The invitation and all later emails link here. A GET changes nothing, because mail programs open links by
     themselves. If the link no longer works, the page shows any submitted text so that it is not lost.
@@ -40,12 +40,12 @@ def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
         return render(request, CLOSED_LINK_TEMPLATE, {"why": reason, "typed": typed}, status=404)
     post = Post.objects.live().filter(pk=post_pk).first()
     if post is None or not post.kind.invitation_template:
-        why = gettext("This event or partner search is no longer announced.")
+        why = gettext("This post is no longer published.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
     if _has_moved_away(person, post):
         why = gettext(
-            "This link was made for an email address that has since been changed. Log in with the new address to find"
-            " your registration or answer."
+            "This link was made for an email address that has since been changed. Log in with the new address to"
+            " continue."
         )
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
     if not may_use_emailed_link(person, post):

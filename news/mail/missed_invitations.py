@@ -10,12 +10,13 @@ from news.models import Post
 
 
 def resend_missed_invitations(correction: AddressCorrection) -> list[str]:
-    """Email the new address the coming events and open calls that the old one was sent, and name each of them.
+    """Email the new address the open invitations that the old one was sent, and name each of them.
 
     As with any invitation, a person who has it already, has responded or has opted out gets none.
     """
     sentences = []
-    for post in [*Post.objects.live().upcoming(), *Post.objects.live().open_calls()]:
+    live = Post.objects.live()
+    for post in [*live.upcoming(), *live.open_calls(), *live.open_surveys()]:
         if not emails_announcing_post(post).filter(to__iexact=correction.old).exists():
             continue
         members = post.invited_members().filter(pk=correction.member.pk)

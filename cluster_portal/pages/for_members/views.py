@@ -21,6 +21,7 @@ from news.calls.card import open_calls_for
 from news.document_list import render_documents_card
 from news.events.status_labels import labelled_coming_events
 from news.models import Post
+from news.surveys.start_page import open_surveys_of
 
 NEWS_SHOWN = 3
 
@@ -57,6 +58,7 @@ def _cards_context(user: User, members: list[Member]) -> dict[str, object]:
     """Return the template variables of the cards for a user who has access on behalf of these active members."""
     return {
         "waiting": to_do_items_for(user),
+        "answered_surveys": list(dict.fromkeys(one.post for one in open_surveys_of(user.email) if one.is_answered)),
         "first_question": next(iter(own_questions(user)), None),
         "coming_events": labelled_coming_events(user),
         "open_calls": open_calls_for(user, members),

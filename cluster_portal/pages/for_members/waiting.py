@@ -18,6 +18,7 @@ from applications.models import Ballot
 from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import payable_fees
@@ -26,6 +27,7 @@ from members.figures.years import open_request_or_latest_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.people.represented import members_of_address
 from members.permissions import roles_of, voter_waiting_period_end
+from news.surveys.start_page import open_surveys_of
 
 
 @dataclass(frozen=True)
@@ -46,6 +48,7 @@ def to_do_items_for(user: User) -> list[WaitingItem]:
     return [
         *_pending_ballot_items(user),
         *_written_vote_items(user),
+        *_survey_items(user),
         *unpaid_fee_items(user),
         *_access_request_items(user),
         *_returned_proposal_items(user),
@@ -131,6 +134,21 @@ def _describe_ballot_deadline(ballot: Ballot, user: User) -> str:
     if ballot.ends_early and ballot.application and not is_result_hidden(user, ballot.application):
         return _("Vote by %(day)s") % {"day": date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")}
     return _("Vote by %(day)s") % {"day": date_format(ballot.last_day)}
+
+
+def _survey_items(user: User) -> list[WaitingItem]:
+    return [
+        WaitingItem(
+            icon="list-checks",
+            title=_("Answer the survey: %(title)s") % {"title": survey.post.title},
+            detail=_("Answer by %(day)s") % {"day": date_format(require_not_none(survey.post.answer_by))},
+            url=survey.post.get_absolute_url(),
+            action=_("Answer"),
+            member=survey.member,
+        )
+        for survey in open_surveys_of(user.email)
+        if not survey.is_answered
+    ]
 
 
 def _access_request_items(user: User) -> list[WaitingItem]:

@@ -45,8 +45,7 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
         messages.warning(request, message % {"names": ", ".join(map(str, guests))})
 
 
-def lead_to_inviting(request: HttpRequest, post: Post) -> None:
-    message = gettext("You have changed who the event is for. Some of these members have not been invited yet.")
+def lead_to_inviting(request: HttpRequest, post: Post, message: str) -> None:
     if not may_email_all_members(request.user):
         advice = gettext("Only a colleague who works on the members can email all of them.")
         messages.warning(request, f"{message} {advice}")

@@ -18,8 +18,10 @@ def describe_event_for_publishing(post: Post) -> str:
 
 
 def describe_working_group(post: Post) -> list[str]:
-    """Return the sentence that says who is invited to a group's meeting. The list is empty for other posts."""
+    """Return the sentence that says who is invited. The list is empty for a post without a working group."""
     if post.invited_area is None:
         return []
     message = gettext("Only the members with the interest “%(area)s” are invited. Others can still register.")
+    if post.is_survey:
+        message = gettext("Only the members with the interest “%(area)s” are invited and can answer.")
     return [message % {"area": post.invited_area}]
