@@ -23,6 +23,7 @@ from tests.benchmarks.actions import (
     send_notices,
     use_copy,
 )
+from tests.benchmarks.asking import answer_survey, download_result, read_result, register_with_replies
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.questions import MOST_GROWTH, ROUNDS_MAX
@@ -31,6 +32,8 @@ MEMBERS = ("small", "usual")
 # Nothing in an ordinary week should take longer.
 WEEKLY_MS = 500
 SEARCH_MS = 150
+ANSWER_MS = 100
+RESULT_MS = 300
 # A word of every note, a name in the other order, a phone number and a question.
 SEARCHES = ("mokesčiai", "Petraitis Jonas", "8 612 00007", "kaip pakeisti banko sąskaitą")
 
@@ -46,7 +49,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 def main(rounds: int, sizes: Sequence[int]) -> None:
     results = []
-    for action in (search_desk, *WEEKLY, *OCCASIONAL):
+    for action in (*MOST_MS, *OCCASIONAL):
         time_in_copy(action, sizes[0])  # This loads the code.
         medians = []
         for size in sizes:
@@ -159,9 +162,15 @@ def import_again(stopwatch: Stopwatch) -> None:
     assert not changed.exclude(employees=777).exists()
 
 
-WEEKLY = (keep_prospects, invite_group)
+WEEKLY = (keep_prospects, invite_group, download_result)
 OCCASIONAL = (import_again, send_notices, ask_for_figures)
-MOST_MS = {search_desk: SEARCH_MS} | dict.fromkeys(WEEKLY, WEEKLY_MS)
+MOST_MS = {
+    search_desk: SEARCH_MS,
+    answer_survey: ANSWER_MS,
+    register_with_replies: ANSWER_MS,
+    read_result: RESULT_MS,
+    **dict.fromkeys(WEEKLY, WEEKLY_MS),
+}
 
 if __name__ == "__main__":
     django.setup()
