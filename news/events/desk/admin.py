@@ -65,11 +65,10 @@ class CorrectionForm(EditForm):
         corrected = Registration(stored.pk, email=stored.email, **{name: typed[name] for name in self.names})
         if find_duplicate_registration(stored.post, corrected):
             raise forms.ValidationError(gettext("%(name)s is on the list already.") % {"name": typed["name"]})
-        if stored.replies and not is_same_name(stored.name, typed["name"]):
-            if not typed["renamed"]:
-                self.add_error("renamed", gettext("Choose what happens to the answers."))
-            elif typed["renamed"] == "other":
-                stored.replies = {}
+        if typed["renamed"] == "other":
+            stored.replies = {}
+        elif stored.replies and not typed["renamed"] and not is_same_name(stored.name, typed["name"]):
+            self.add_error("renamed", gettext("Choose what happens to the answers."))
         return typed
 
 
@@ -91,11 +90,13 @@ class RegistrationAdmin(DeskAdmin):
     fields = ["name", "member", "organisation", "email", "status", "created_at"]
     readonly_fields = ["email", "status", "created_at"]
 
-    def get_fields(self, request: HttpRequest, obj: Registration | None = None) -> list[str]:
-        name, *others = self.fields
+    def get_fields(
+        self, request: HttpRequest, obj: Registration | None = None
+    ) -> list[str | list[str] | tuple[str, ...]]:
+        fields = list(self.fields)
         if obj and obj.replies:
-            return [name, "renamed", *others]
-        return self.fields
+            fields.insert(fields.index("name") + 1, "renamed")
+        return fields
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters that may filter the list, adding `post__in` for the yearly report's links."""

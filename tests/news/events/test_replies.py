@@ -17,6 +17,7 @@ from news.events import registering
 from news.events.desk.copying import build_rescheduled_copy
 from news.events.privacy import REPLIES_RULE, last_day_of_replies
 from news.models import Post, Registration
+from news.models.questions import Replies
 from news.respondents import Respondent
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -27,9 +28,9 @@ from tests.support.news.questions import DAYS, DIET, ROOM, sent, stored
 pytestmark = pytest.mark.django_db
 FORM = "/renginiai/mokymai/registracija/"
 KEPT_UNTIL = "saugomi iki 2027\xa0m. birželio\xa013\xa0d."
-GIVEN = {DIET.label_lt: "Riešutų", ROOM.label_lt: ["Dvivietis"]}
+GIVEN: Replies = {DIET.label_lt: "Riešutų", ROOM.label_lt: ["Dvivietis"]}
 TYPED = sent({DIET: "Žuvies", ROOM: "Vienvietis"})
-SAVED = {DIET.label_lt: "Žuvies", ROOM.label_lt: ["Vienvietis"]}
+SAVED: Replies = {DIET.label_lt: "Žuvies", ROOM.label_lt: ["Vienvietis"]}
 
 
 @pytest.fixture
@@ -150,7 +151,10 @@ def test_every_refusal_quotes_the_answers(client, event):
 def test_the_preview_shows_the_questions(desk, client, event):
     assert DIET.label_lt not in client.get(event.get_absolute_url()).text
     page = at_desk(event, "change/")
-    assert DIET.label_en in desk.post(page, filled_in(desk.get(page), "title_lt") | {"_preview": "en"}).text
+    typed = filled_in(desk.get(page), "title_lt") | {"_preview": "en"}
+    assert "Each person is then asked" in desk.post(page, typed).text
+    assert DIET.label_en in desk.post(page, typed).text
+    assert desk.post(page, typed | {"ends_at": ""}).status_code < 500
 
 
 def test_the_coordinator_enters_answers_while_they_are_kept(desk, event, ona, clock):
@@ -177,6 +181,15 @@ def test_the_list_shows_the_answers_except_at_the_door(desk, event, ona):
     door = desk.get(at_desk(event)).text
     assert ("Riešutų" in door, "Žuvies" in door, "?tab=answers" in door) == (False, False, True)
     assert "Riešutų" in desk.get(at_desk(event, "?tab=answers")).text
+
+
+def test_the_list_needs_no_query_for_each_row(desk, event, ona, django_assert_max_num_queries):
+    with django_assert_max_num_queries(100) as with_one:
+        desk.get(at_desk(event))
+    for name in ("Jonas", "Petras", "Rūta"):
+        answered(event, "ona", name)
+    with django_assert_max_num_queries(len(with_one)):
+        desk.get(at_desk(event))
 
 
 def test_the_workbook_has_a_column_for_each_question(desk, event):
