@@ -61,7 +61,7 @@ SUMMARY = Placeholder(
 )
 
 
-def invitation_text(context: Context) -> str:
+def invitation_text(context: Context) -> LongText:
     """Return the post's summary for an invitation, together with its whole text as the long form."""
     post = context["post"]
     files_line = ""
