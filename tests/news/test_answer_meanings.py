@@ -56,6 +56,7 @@ def test_a_merge_keeps_the_later_answer(survey, members, coordinator):
 
 def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
     user = User.objects.get(email=ALFA.email)
+    user.representations.update(role="editor")
     preview = " ".join(describe_erasure_effects(user))
     assert "Pasirinkti variantai išlieka" in preview
     assert "negali dalyvauti" in preview
