@@ -96,6 +96,7 @@ def beginnings() -> dict[str, list[str]]:
     attendee = Respondent(f"info@{ADDRESS}").token(training)
     call = Post.objects.get(slug="ieskome-imoniu-bendram-stendui")
     own_call = Post.objects.get(slug="ieskome-remu-dazytojo")
+    survey = Post.objects.get(is_survey=True)
     for_members = Post.objects.get(slug="metu-veiklos-planas")
     return {
         "": [
@@ -142,7 +143,10 @@ def beginnings() -> dict[str, list[str]]:
             f"{reverse('admin:members_member_changelist')}?q=niekaip",
             reverse("admin:news_registration_changelist"),
             reverse("admin:news_post_proposal", args=[Proposal.objects.waiting().get().pk]),
-            *(Subject(Post, post.pk).url for post in (today, training, visit)),
+            *(Subject(Post, post.pk).url for post in (today, training, visit, survey)),
+            reverse(
+                "admin:news_post_enter-answer", args=[survey.pk], query={"member": survey.answers.all()[0].member_id}
+            ),
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_overview", args=[one.pk])
