@@ -53,8 +53,10 @@ def find_duplicate_registration(post: Post, row: Registration, members: Collecti
     The names must match, and so must the email address (preferred) or the organisation, as far as that is known. A
     registration for any member whose primary key is in `members` also counts as the same organisation.
     """
-    listed = post.registrations.listed().exclude(pk=row.pk).select_related("member")
-    same_name = [other for other in listed if is_same_name(row.name, other.name)]
+    listed = post.registrations.listed().exclude(pk=row.pk)
+    # Loading every row with its member and its replies would take longer than all the rest of registering.
+    pks = [pk for pk, name in listed.values_list("pk", "name") if is_same_name(row.name, name)]
+    same_name = listed.filter(pk__in=pks).select_related("member")
     for other in same_name:
         if row.email and other.email == row.email:
             return other
