@@ -5,7 +5,9 @@ who may know a secret must find it, which proves that the crawler would notice a
 """
 
 import re
+from io import BytesIO
 from typing import NamedTuple
+from zipfile import ZipFile
 
 import pytest
 from django.core.files.base import ContentFile
@@ -18,7 +20,8 @@ from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
-from news.events.registering import register
+from members.privacy.download import build_personal_data_zip
+from news.events.registering import call_off, register
 from news.models import CallAnswer, Document, Picture, Post, Proposal, Registration
 from news.proposals.emails import notify_author_of_return
 from news.respondents import Respondent
@@ -28,6 +31,7 @@ from tests.support.news.access import represent
 from tests.support.news.answers import link, logged_in
 from tests.support.news.crawler import KEYS, crawl, read
 from tests.support.news.proposals.factories import picture, proposal
+from tests.support.news.questions import DIET, sent, stored
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("unlogged_refusals")]
 
@@ -59,11 +63,14 @@ PROPOSALS = {
 } | {"returned note"}
 ANSWER = {"answer text", "answer name", "answer email"}
 PARTICIPANT = {"participant name"}
+EVENT_REPLY = {"event reply"}
+SURVEY_REPLY = {"survey reply"}
+REPLIES = EVENT_REPLY | SURVEY_REPLY
 UNLISTED = {"unlisted name", "unlisted job", "unlisted email", "unlisted phone"}
 QUESTION_PARTS = ("title", "text", "file name", "file content", "minutes")
 QUESTION = {f"members question {part}" for part in QUESTION_PARTS}
 FOUNDERS_QUESTION = {f"founders question {part}" for part in QUESTION_PARTS}
-SECRETS = FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | PROPOSALS | ANSWER | PARTICIPANT | UNLISTED
+SECRETS = FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | PROPOSALS | ANSWER | PARTICIPANT | UNLISTED | REPLIES
 
 # What each visitor finds. The names are also the local parts of their email addresses.
 FINDS = {
@@ -78,9 +85,9 @@ FINDS = {
     "contact-without-role": FOR_MEMBERS,
     "of-later-member": FOR_MEMBERS,
     "editor-of-founder": FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION,
-    "colleague-of-author": FOR_MEMBERS | QUESTION,
+    "colleague-of-author": FOR_MEMBERS | QUESTION | EVENT_REPLY,
     "author": FOR_MEMBERS | QUESTION | PROPOSALS | ANSWER,
-    "colleague-of-answerer": FOR_MEMBERS | QUESTION | ANSWER | PARTICIPANT,
+    "colleague-of-answerer": FOR_MEMBERS | QUESTION | ANSWER | PARTICIPANT | SURVEY_REPLY,
     "staff-without-news": FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | UNLISTED | {"answer name", "answer email"},
 }
 PHONES = {"listed": "+370 698 11111", "unlisted": "+370 698 22222"}
@@ -172,8 +179,13 @@ def create_portal():
     answered_call(alfa, author, answerer, "alfa", pk=KEYS[0])
     answered_call(alfa, still_contact, answerer, "pasalinto")
     answered_call(suspended, of_suspended, answerer, "sustabdyto")
-    event = factories.event("beta", pk=KEYS[1])
+    event = factories.event("beta", pk=KEYS[1], questions=stored(DIET))
     register(event, Respondent(answerer.email), [word("participant name")], "lt")
+    replies = {DIET.label_lt: word("event reply")}
+    register(event, Respondent("colleague-of-author@example.org"), ["Jonas Jonaitis"], "lt", replies=replies)
+    survey = factories.survey(questions=stored(DIET))
+    reply = {"member": beta.pk, **sent({DIET: word("survey reply")})}
+    assert Client().post(link(survey, "removed"), reply).status_code == 302
     minutes = factories.call("gama", pk=KEYS[2], title_lt=word("post title"), members_only=True, member=gama)
     content = ContentFile(f"%PDF-1.4 {word('document content')} %%EOF".encode())
     Document(pk=KEYS[0], post=minutes).keep(f"{word('document name')}.pdf", "application/pdf", content)
@@ -197,6 +209,7 @@ def create_portal():
         traces[f"{name} phone"] = [number.encode(), number.replace(" ", "").encode()]
     paths = [reverse("admin:mail_outgoingmail_change", args=[mail.pk]) for mail in OutgoingMail.objects.all()]
     paths += [f"/admin/members/member/{member.pk}/" for member in (alfa, beta, gama, suspended)]
+    paths += [survey.get_absolute_url(), f"/admin/news/post/{survey.pk}/"]
     paths += [reverse("applications:preview", args=[draft.pk]) for draft in drafts]
     for question in (*decided, under_way):
         paths += question_paths(question, [beta, suspended])
@@ -227,7 +240,14 @@ def pages_of(who, portal):
         links = [link(post, "author") for post in Post.objects.published()]
     else:
         links = [link(post, who) for post in Post.objects.all()]
-    return crawl(visitor(who), portal.paths + links, QUERIES, with_desk=who.startswith("staff"))
+    client = visitor(who)
+    pages = crawl(client, portal.paths + links, QUERIES, with_desk=who.startswith("staff"))
+    # The crawler drops queries, and this one opens a person's answers to an event's questions.
+    for row in Registration.objects.exclude(replies={}):
+        for path in (link(row.post, who), reverse("events:registration", args=[row.post.slug])):
+            url = f"{path}?answers={row.pk}"
+            pages[url] = read(client, url)
+    return pages
 
 
 def secrets_in(pages, portal):
@@ -250,6 +270,23 @@ def test_each_visitor_finds_exactly_what_is_meant_for_them(portal, who):
     found = secrets_in(pages_of(who, portal), portal)
     assert {secret: urls for secret, urls in found.items() if secret not in FINDS[who]} == {}
     assert set(found) == FINDS[who]
+
+
+def test_replies_are_in_no_email_and_in_no_download_of_an_outsider(portal):
+    call_off(Post.objects.get(is_event=True), "Nebus")
+    bodies = [mail.content for mail in OutgoingMail.objects.all()]
+    emails = [f"{body.text} {body.html} {bytes(body.file or b'')}" for body in bodies]
+    found = {"emails": {secret for secret in REPLIES if word(secret) in " ".join(emails)}}
+    for user in User.objects.filter(email__regex="author|answerer|^removed@|^staff"):
+        data = ZipFile(BytesIO(build_personal_data_zip(user)))
+        text = "".join(data.read(name).decode() for name in data.namelist() if name.endswith(".json"))
+        found[user.email.partition("@")[0]] = {secret for secret in REPLIES if word(secret) in text}
+    assert {who: secrets for who, secrets in found.items() if secrets} == {
+        "colleague-of-author": EVENT_REPLY,
+        "colleague-of-answerer": SURVEY_REPLY,
+        # This person wrote the answer, and nobody has changed it since.
+        "removed": SURVEY_REPLY,
+    }
 
 
 def test_every_secret_is_found_by_somebody():
