@@ -37,7 +37,7 @@ def decline(post: Post, person: Respondent, member_pk: int | None, account: User
     represented = members_represented_by(person.email)
     lock_for_share(represented)
     post = lock_post(post.pk)
-    member = absent_members(post).filter(pk__in=represented, pk=member_pk).first()
+    member = next((one for one in absent_members(post).filter(pk__in=represented) if one.pk == member_pk), None)
     if member is None:
         raise RegistrationRefused(
             _("Nothing was saved: somebody of your organisation has registered, or the event is no longer ahead.")

@@ -149,7 +149,7 @@ class QuestionsWidget(forms.Widget):
 
 
 class QuestionsFormField(forms.Field):
-    widget = QuestionsWidget
+    widget: QuestionsWidget = QuestionsWidget()
     reply_counts: Counter[str] = Counter()
 
     def fix_answered(self, post: Post) -> None:

@@ -4,6 +4,7 @@ from typing import Any, ClassVar, cast
 
 from django import forms
 from django.contrib import messages
+from django.db.models import Q
 from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_noop, ngettext
@@ -85,9 +86,9 @@ class RefusalStep(Step[Post]):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if asks_who_is_coming(self.record):
-            field = cast(forms.ModelChoiceField, self.fields["member"])
-            field.queryset = absent_members(self.record).filter(has_declined=self.is_for_declined)
+        has_declined = Q(pk__in=self.record.kind.responded_member_ids())
+        field = cast(forms.ModelChoiceField, self.fields["member"])
+        field.queryset = absent_members(self.record).filter(has_declined if self.is_for_declined else ~has_declined)
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
@@ -103,7 +104,9 @@ class RecordRefusal(RefusalStep):
     is_for_declined = False
 
     def preview(self) -> Preview:
-        return Preview([_("The member is not invited again, and its people can still register. Nobody is emailed.")])
+        return Preview(
+            [_("The member is not invited again, and its representatives can still register. Nobody is emailed.")]
+        )
 
     def take(self, by: User) -> str:
         save_answer(self.record, self.cleaned_data["member"], "")

@@ -24,7 +24,7 @@ OTHER_VALUES = {
     # These only share their name with a field for a long text.
     *("address.answer", "area.description", "bad.answer", "cell.text", "chart.description", "entry.purpose"),
     *("form.comment", "page.purpose", "paragraph.text", "part.stoppage.answer", "row.note", "row.purpose"),
-    *("invitation.text", "table.reason", "timeline.about", "value.reason", "vote.question"),
+    *("invitation.text", "table.reason", "tally.question", "timeline.about", "value.reason", "vote.question"),
 }
 
 
