@@ -7,11 +7,10 @@ from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.database import lock_for_share
 from members.models import Member, User
 from members.people.represented import members_represented_by
-from news.calls.answers import save_answer
-from news.events.registering import RegistrationRefused, lock_post
+from news.calls.answers import lock_for_answering, save_answer
+from news.events.registering import RegistrationRefused
 from news.models import Post
 from news.respondents import Respondent
 
@@ -31,14 +30,10 @@ def absent_members(post: Post) -> QuerySet[Member]:
 @transaction.atomic
 def decline(post: Post, person: Respondent, member_pk: int | None, account: User | None) -> None:
     """Record that one of the person's members cannot come. Pass their `account` if they are logged in."""
-    # The locks are taken in the order of a registration.
-    if account:
-        lock_for_share(User.objects.filter(pk=account.pk))
-    represented = members_represented_by(person.email)
-    lock_for_share(represented)
-    post = lock_post(post.pk)
-    member = next((one for one in absent_members(post).filter(pk__in=represented) if one.pk == member_pk), None)
-    if member is None:
+    member = next((one for one in members_represented_by(person.email) if one.pk == member_pk), None)
+    if member:
+        post, member = lock_for_answering(post, member, person, account)
+    if member is None or not absent_members(post).filter(pk=member.pk).exists():
         raise RegistrationRefused(
             _("Nothing was saved: somebody of your organisation has registered, or the event is no longer ahead.")
         )

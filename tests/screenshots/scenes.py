@@ -9,6 +9,7 @@ from cluster_portal.base.folders import ROOT
 from tests.journeys.hand import Hand
 
 CALL = {"lt": "Bendras stendas parodoje (pavyzdys)", "en": "A joint trade fair stand (example)"}
+SURVEY = {"lt": "Kokių mokymų reikia šiemet?", "en": "What training do you need this year?"}
 
 
 class Coordinator:
@@ -62,6 +63,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
 
     coordinator.follow("Open the door list")
     yield "event", 782
+
+    coordinator.follow("Events", "Surveys", SURVEY[language])
+    yield "survey", 790
 
     coordinator.follow("Events", "Partner searches", CALL[language])
     yield "call", 790
