@@ -17,6 +17,10 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        migrations.AlterModelOptions(
+            name='callanswer',
+            options={'ordering': ['pk'], 'verbose_name': 'member’s answer', 'verbose_name_plural': 'member’s answers'},
+        ),
         pgtrigger.migrations.RemoveTrigger(
             model_name='post',
             name='insert_insert',

@@ -50,8 +50,8 @@ class CallAnswer(models.Model):
     objects = CallAnswerQuerySet.as_manager()
 
     class Meta:
-        verbose_name = _("answer to a partner search")
-        verbose_name_plural = _("answers to partner searches")
+        verbose_name = _("member’s answer")
+        verbose_name_plural = _("member’s answers")
         ordering = ["pk"]
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_answers_once")]
 
