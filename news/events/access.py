@@ -88,10 +88,13 @@ def cancel_affected_registrations(loss: AccessLoss) -> None:
 def _move_registrations_to_corrected_address(loss: AccessLoss) -> None:
     """Move the member's registrations, and confirm them again where an email about them has not reached the person.
 
-    Other registrations stay, because the previous address may be right for another member, or be a stranger's.
+    Other registrations stay, because the previous address may be right for another member, or be a stranger's. One with
+    answers loses its address instead, because its holder has not confirmed that the new one may read them.
     """
     for address in loss.addresses:
         theirs = Registration.objects.filter(member=loss.member, email=address.lower())
+        registering.lock_posts_of_registrations(theirs)
+        theirs.exclude(replies={}).update(email="")
         registering.move_registrations_to_address(theirs, loss.new_address)
     moved = Registration.objects.active().filter(member=loss.member, email=loss.new_address)
     upcoming = moved.filter(post__cancelled_at=None, post__starts_at__gt=timezone.now())

@@ -118,6 +118,12 @@ def register(
         if known is None:
             new.append(row)
         elif _may_take_over_registration(person, members, row, known) and known not in taken_over:
+            if not known.replies.keys() <= row.replies.keys():
+                message = _(
+                    "%(name)s is on the list already, with answers that would be lost. Answer every question to replace"
+                    " them, or leave the registration as it is."
+                )
+                raise RegistrationRefused(message % {"name": name})
             taken_over.append(known)
         # Only one's own answers are compared, to let a double press pass. Anybody else's could be guessed that way.
         elif replies and (known.email != person.email or known.replies != replies):

@@ -40,6 +40,8 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
         "main_action": main,
         "is_door_open": post.takes_attendance and not post.is_over,
         "has_list": has_list,
+        # An event may overrun, and people at the door can see the screen.
+        "hides_replies": post.takes_attendance and timezone.localdate() <= timezone.localdate(post.ends_at),
     }
     if not has_list:
         return values

@@ -113,12 +113,21 @@ def test_a_stranger_cannot_confirm_a_guess_at_the_answers(event):
         answered(event, "jonas", "Ona Onaitė", organisation="Kolegija")
 
 
-@pytest.mark.parametrize("typed", [SAVED, {}])
-def test_taking_a_registration_over_replaces_its_answers(event, alfa, typed):
+def test_taking_a_registration_over_replaces_its_answers_and_drops_none(event, alfa):
     user = represent(alfa)
     Registration.objects.create(post=event, name="Ona Onaitė", member=alfa, status="coming", replies=GIVEN)
-    registering.register(event, Respondent(user.email), ["Ona Onaitė"], "lt", replies=typed)
-    assert list(event.registrations.values_list("email", "replies")) == [(user.email, typed)]
+    with pytest.raises(registering.RegistrationRefused, match="dingtų"):
+        answered(event, "ona", "Ona Onaitė", {ROOM.label_lt: ["Vienvietis"]})
+    registering.register(event, Respondent(user.email), ["Ona Onaitė"], "lt", replies=SAVED)
+    assert list(event.registrations.values_list("email", "replies")) == [(user.email, SAVED)]
+
+
+def test_answers_do_not_follow_a_contact_persons_address_that_somebody_else_has_changed(desk, event):
+    member = factories.member(contact_name="Jonas Jonaitis", contact_email="jonas@example.org")
+    answered(event, "jonas", "Jonas Jonaitis")
+    form = f"/admin/members/member/{member.pk}/change/"
+    desk.post(form, filled_in(desk.get(form), "contact_email") | {"contact_email": "info@example.org"})
+    assert list(event.registrations.values_list("email", "status", "replies")) == [("", "coming", GIVEN)]
 
 
 def test_answers_to_questions_that_changed_before_the_lock_are_refused(event):
@@ -170,14 +179,15 @@ def test_the_coordinator_enters_answers_while_they_are_kept(desk, event, ona, cl
     assert replies(event) == [{}]
 
 
-def test_the_list_shows_the_answers_except_at_the_door(desk, event, ona):
+def test_the_list_shows_the_answers_except_at_the_door(desk, event, ona, clock, coordinator):
     Post.objects.update(places=1)
     answered(event, "jonas", "Jonas", SAVED)
     page = desk.get(at_desk(event))
     assert ("Riešutų" in page.text, "Žuvies" in page.text) == (True, True)
     assert KEPT_UNTIL in markup(page)
     assert [one.count for one in page.context["tallies"]] == [1, 1]
-    Post.objects.update(starts_at=event.starts_at - timedelta(days=10))
+    clock.set_to(event.ends_at + timedelta(minutes=1))
+    desk.force_login(coordinator)
     door = desk.get(at_desk(event)).text
     assert ("Riešutų" in door, "Žuvies" in door, "?tab=answers" in door) == (False, False, True)
     assert "Riešutų" in desk.get(at_desk(event, "?tab=answers")).text
