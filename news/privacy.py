@@ -116,7 +116,8 @@ TABLES = [
     _answers_table(
         key="survey_answers",
         title=_("Your answers to surveys"),
-        fields="changed_at post__title_lt post__answer_by member__name name email replies",
+        # Colleagues may have changed the replies since, so those are in the member's download.
+        fields="changed_at post__title_lt post__answer_by member__name name email",
         kind=TO_SURVEY,
     ),
     _answers_table(

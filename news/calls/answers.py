@@ -9,7 +9,7 @@ from members.models import Member, User
 from members.people.represented import members_represented_by
 from news.calls import forwarding
 from news.models import CallAnswer, Post
-from news.models.questions import Replies
+from news.models.questions import Replies, written_replies
 from news.respondents import Respondent
 
 
@@ -58,7 +58,9 @@ def save_answer(
     }
     if person:
         values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
-    same = post.answers.filter(member=member, text=text, email=values["email"], is_for_author=True)
+    if replies and _keeps_writer(post.answers.filter(member=member).first(), replies, person):
+        del values["name"], values["email"], values["account"]
+    same = post.answers.filter(member=member, text=text, email=person.email if person else "", is_for_author=True)
     has_changed = not same.exists()
     saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
     if author:
@@ -66,6 +68,14 @@ def save_answer(
     else:
         forwarding.cancel_answer_emails([saved])
     return saved
+
+
+def _keeps_writer(stored: CallAnswer | None, replies: Replies, person: Respondent | None) -> bool:
+    """Return whether a survey's texts are still those of the stored writer, with whom they would be erased."""
+    texts = written_replies(replies)
+    if not (stored and stored.email and texts):
+        return False
+    return person is None or texts <= written_replies(stored.replies)
 
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:

@@ -13,7 +13,7 @@ def erase_answers(answers: QuerySet[CallAnswer]) -> int:
     """Clear the writer and texts of these answers, also in the outbox, and return their number.
 
     The member's interest stays on record. While the call is open, the answer is deleted, so the member can answer anew.
-    Its choices in a survey stay, so that the counts do.
+    Its choices in a survey stay, so that the counts do. An answer to an open survey that had only texts goes too.
     """
     # The lock spares an answer that a colleague rewrites at this moment.
     locked = list(answers.select_for_update(of=["self"]))
@@ -24,6 +24,8 @@ def erase_answers(answers: QuerySet[CallAnswer]) -> int:
     for answer in with_replies:
         answer.replies = {label: reply for label, reply in answer.replies.items() if isinstance(reply, list)}
     CallAnswer.objects.bulk_update(with_replies, ["replies"])
+    emptied = [answer.pk for answer in with_replies if not answer.replies]
+    CallAnswer.objects.filter(pk__in=emptied, post__in=Post.objects.open_surveys()).delete()
     return len(locked)
 
 

@@ -18,6 +18,11 @@ from cluster_portal.base.text.cleaning import PlainInMigrations, lines
 type Replies = dict[str, str | list[str]]
 
 
+def written_replies(replies: Replies) -> set[tuple[str, str]]:
+    """Return the texts among the replies, each with its question."""
+    return {(label, reply) for label, reply in replies.items() if isinstance(reply, str)}
+
+
 class StoredQuestion(TypedDict):
     label_lt: str
     kind: str

@@ -65,6 +65,22 @@ def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
     assert list(CallAnswer.objects.values_list("name", "email", "replies")) == [("", "", CHOICES), ("", "", {})]
 
 
+@pytest.mark.parametrize(
+    ("changer", "text", "writer"),
+    [(None, "Žuvies", "alfa"), (None, "Sojos", "alfa"), ("kolega", "Žuvies", "alfa"), ("kolega", "Sojos", "kolega")],
+)
+def test_the_texts_are_erased_with_the_last_person_who_wrote_one(survey, members, changer, text, writer):
+    person = changer and Respondent(f"{changer}@example.org")
+    save_answer(survey, members["Alfa"], "", person, replies={DIET.label_lt: text, ROOM.label_lt: ["Vienvietis"]})
+    assert survey.answers.get().email == f"{writer}@example.org"
+
+
+def test_a_member_whose_whole_answer_is_erased_is_silent_again(survey, members):
+    save_answer(survey, members["Alfa"], "", ALFA, replies={DIET.label_lt: "Žuvies"})
+    privacy.erase_responses_of_address(ALFA.email)
+    assert not survey.answers.exists()
+
+
 def test_the_retention_period_begins_at_the_end_and_covers_entered_texts(survey, members):
     month = timedelta(days=30)
     long_ago = timezone.now() - 2 * month
@@ -86,5 +102,5 @@ def test_the_downloads_keep_them_apart_and_a_colleagues_change_is_not_the_person
         if table.key in ("survey_answers", "refusals"):
             assert "paieška" not in translated_column_label(table, "post__title_lt")
     survey.answers.update(account=user)
-    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES)
+    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=CHOICES)
     assert row_counts(privacy.TABLES, user) == {"refusals": 1}

@@ -284,8 +284,6 @@ def test_replies_are_in_no_email_and_in_no_download_of_an_outsider(portal):
     assert {who: secrets for who, secrets in found.items() if secrets} == {
         "colleague-of-author": EVENT_REPLY,
         "colleague-of-answerer": SURVEY_REPLY,
-        # This person wrote the answer, and nobody has changed it since.
-        "removed": SURVEY_REPLY,
     }
 
 

@@ -57,6 +57,8 @@ class EnterAnswer(RepliesForm, Step[Post]):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
+        if not self.replies() and any(question.is_required for question in self.asked):
+            raise StepRefused(gettext("Answer at least one question."))
         # An answer that was only looked at keeps its writer and its time.
         if self.replies() != self.given:
             save_answer(self.record, require_not_none(self.member), "", replies=self.replies())

@@ -46,15 +46,14 @@ def test_a_member_answers_by_the_link_and_a_colleague_changes_it_logged_in(surve
         done = client.post(page.request["PATH_INFO"], typed, follow=True)
         assert done.status_code == 200
     assert replies(survey) == {"Alfa": SAVED}
-    assert "Ona Alfa," in done.text
+    assert "Ona Alfa ·" in done.text
     assert QUOTED not in open_link(survey, "beta").text
 
-    colleague = represent(members["Alfa"], "kolega")
+    represent(members["Alfa"], "kolega")
     browser = logged_in("kolega")
     typed = filled_in(browser.get(survey.get_absolute_url()), "member") | sent({DAYS: ["Antradienis"]})
     assert browser.post(form_url(survey), typed).url == survey.get_absolute_url()
     assert replies(survey) == {"Alfa": SAVED | {DAYS.label_lt: ["Antradienis"]}}
-    assert survey.answers.get().account == colleague
 
 
 def test_a_missing_reply_or_an_unseen_answer_refuses_the_form_and_keeps_it(survey, members):

@@ -24,6 +24,7 @@ def entering(survey, member) -> str:
 
 def test_an_answer_is_entered_after_the_close_and_may_skip_a_required_question(desk, members):
     survey = factories.survey(is_closed_early=True)
+    desk.post(entering(survey, members["Beta"]), sent({DIET: ""}))
     desk.post(entering(survey, members["Alfa"]), sent({DIET: "Žuvies"}))
     assert list(survey.answers.values_list("member__name", "replies")) == [("Alfa", {DIET.label_lt: "Žuvies"})]
 
