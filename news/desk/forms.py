@@ -164,6 +164,11 @@ class PostForm(EditForm):
             lock_table(Post)
         return slug
 
+    def clean_questions(self) -> object:
+        if "questions" in self.changed_data:
+            cast(QuestionsFormField, self.fields["questions"]).check_fixed(self["questions"].data)
+        return self.cleaned_data["questions"]
+
     def clean(self) -> dict[str, Any]:
         """Validate the picture, the files and the fields of an event or call, and fill in derived values.
 

@@ -111,6 +111,20 @@ class QuestionForm(Prompts, forms.Form):
         return cast(StoredQuestion, {name: self.cleaned_data[name] for name in StoredQuestion.__annotations__})
 
 
+def build_cards(cards: list[Card], fixed: Mapping[str, Question]) -> list[QuestionForm]:
+    card_forms = []
+    for number, card in enumerate(cards, 1):
+        # A stored question comes without `was`.
+        was = str(card.get("was", card["label_lt"]))
+        card_forms.append(QuestionForm({**card, "was": was}, number, fixed.get(was)))
+    return card_forms
+
+
+def _check_cards(card_forms: list[QuestionForm]) -> None:
+    if not all(form.is_valid() for form in card_forms):
+        raise forms.ValidationError(gettext("Correct the marked questions."))
+
+
 class QuestionsWidget(forms.Widget):
     """Shows a card for each question. The spare cards are folded, each behind “Add a question”."""
 
@@ -134,16 +148,8 @@ class QuestionsWidget(forms.Widget):
     def value_omitted_from_data(self, data: object, files: object, name: str) -> bool:
         return False
 
-    def forms_of(self, cards: list[Card]) -> list[QuestionForm]:
-        card_forms = []
-        for number, card in enumerate(cards, 1):
-            # A stored question comes without `was`.
-            was = str(card.get("was", card["label_lt"]))
-            card_forms.append(QuestionForm({**card, "was": was}, number, self.fixed.get(was)))
-        return card_forms
-
     def get_context(self, name: str, value: list[Card] | None, attrs: object) -> dict[str, object]:
-        written = self.forms_of(value or [])
+        written = build_cards(value or [], self.fixed)
         spare = [QuestionForm(None, number) for number in range(len(written) + 1, QUESTIONS_MAX + 1)]
         return {"cards": written + spare}
 
@@ -157,13 +163,13 @@ class QuestionsFormField(forms.Field):
         self.reply_counts = count_replies(post)
         self.widget.fixed = {one.label_lt: one for one in post.asked if one.label_lt in self.reply_counts}
 
-    def kept_forms(self, cards: list[Card]) -> list[QuestionForm]:
-        return [form for form in self.widget.forms_of(cards) if not form["is_removed"].data]
+    def check_fixed(self, cards: list[Card]) -> None:
+        """Refuse changes to answered words. `clean` does not, so that untouched cards of a stale page are no edit."""
+        _check_cards(build_cards(cards, self.widget.fixed))
 
     def to_python(self, value: list[Card] | None) -> list[StoredQuestion]:
-        kept = self.kept_forms(value or [])
-        if not all(form.is_valid() for form in kept):
-            raise forms.ValidationError(gettext("Correct the marked questions."))
+        kept = [form for form in build_cards(value or [], {}) if not form["is_removed"].data]
+        _check_cards(kept)
         # A question that was given another's number takes its place, whether it moves up or down.
         places = {}
         for index, form in enumerate(kept):
@@ -176,5 +182,5 @@ class QuestionsFormField(forms.Field):
 
     def lost_replies(self, cards: list[Card]) -> dict[str, int]:
         """Return the answered questions that these cards do not keep, each with its number of replies."""
-        kept = {form["was"].data for form in self.kept_forms(cards)}
+        kept = {card["was"] for card in cards if not card["is_removed"]}
         return {label: self.reply_counts[label] for label in self.widget.fixed if label not in kept}

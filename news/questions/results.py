@@ -51,7 +51,7 @@ def count_replies(post: Post) -> Counter[str]:
     """Return the number of replies to each question that has any, by its Lithuanian words."""
     counts: Counter[str] = Counter()
     if post.pk and post.questions:
-        for rows in (post.registrations, post.answers):
+        for rows in (post.registrations.all(), post.answers.standing()):
             for replies in rows.values_list("replies", flat=True):
                 counts.update(replies.keys())
     return counts

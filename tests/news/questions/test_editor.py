@@ -133,8 +133,8 @@ def test_a_new_question_with_the_words_of_a_removed_one_does_not_get_its_answers
     assert row.replies == {DIET.label_lt: "Riešutų"}
 
 
-def test_an_edit_of_the_title_keeps_a_question_that_somebody_else_has_added(desk):
-    event = factories.event(questions=stored(ROOM))
+def test_an_edit_of_the_title_keeps_the_choice_and_the_question_that_somebody_else_has_added(desk):
+    event = factories.event(questions=stored(replace(ROOM, options_lt="Vienvietis", options_en="Single")))
     opened = desk.get(form_url(event))
     Post.objects.update(questions=stored(ROOM, DIET))
     row = answer(event)
