@@ -21,7 +21,7 @@ from news.events.desk.after_edit import (
     notify_of_change,
     warn_of_remaining_guests,
 )
-from news.events.desk.coming import RecordRefusal, RemoveRefusal, clear_refusals_if_moved, coming_context
+from news.events.desk.coming import RecordRefusal, RemoveRefusal, coming_context, outdated_refusals
 from news.events.desk.copying import CopyEvent
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing, describe_working_group
@@ -84,7 +84,7 @@ class EventKind(PostKind):
 
     @classmethod
     def finish_cleaning(cls, form: PostForm) -> None:
-        """Ask for a confirmation if a postponed event would stay closed."""
+        """Ask for a confirmation if a postponed event would stay closed, or a new time takes refusals back."""
         if form.cleaned_data.get("invited_area"):
             # An earlier event's waiting list may have people from outside the group.
             form.instance.waiting_list_of = None
@@ -94,6 +94,13 @@ class EventKind(PostKind):
                 "clear the field. To keep registration closed, save again."
             )
             form.require_resubmit_to_confirm("asked_last_day", "last_day", message)
+        if not form.errors and (refusals := outdated_refusals(form.instance, form.cleaned_data["starts_at"])):
+            message = gettext(
+                "These members could not come at the old time: %(names)s. If you save again, they count as not having"
+                " answered, so that you can invite them again."
+            )
+            names = ", ".join(map(str, refusals))
+            form.require_resubmit_to_confirm("asked_refusals", "starts_at", message % {"names": names})
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
@@ -108,7 +115,8 @@ class EventKind(PostKind):
             cancel_unsent_outside_group(post)
         if has_changed:
             clear_arrivals_if_postponed(request, post)
-            clear_refusals_if_moved(request, post, before)
+            for refusal in outdated_refusals(before, require_not_none(post.starts_at)):
+                refusal.delete()
             notify_of_change(request, post, before)
         if post.invited_area_id != before.invited_area_id and has_uninvited_new_group(post):
             message = gettext("You have changed who the event is for. Some of these members have not been invited yet.")

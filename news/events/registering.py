@@ -146,6 +146,7 @@ def register(
         row.replies = replies or {}
         row.save(update_fields=["email", "account", "language", "member", "replies"])
     if taken_over:
+        _take_back_refusals(post, taken_over)
         emails.notify_of_registration(post, taken_over)
     if not new:
         return []
@@ -213,10 +214,15 @@ def _save_and_confirm_registrations(
         row.attended = are_present
         row.changed_at = timezone.now()
         row.save()
+    _take_back_refusals(post, rows)
     # Somebody who is added while an online event is under way still needs its link.
     if not are_present or (has_begun and post.online_url and not post.is_over):
         emails.notify_of_registration(post, rows)
     return rows
+
+
+def _take_back_refusals(post: Post, rows: list[Registration]) -> None:
+    post.answers.filter(member__in=[row.member_id for row in rows if row.member_id]).delete()
 
 
 def eligible_waiting_list(post: Post) -> RegistrationQuerySet:

@@ -1,11 +1,10 @@
 """Which members are coming to an event, and the refusals that the coordinator records herself."""
 
+from datetime import datetime
 from typing import Any, ClassVar, cast
 
 from django import forms
-from django.contrib import messages
 from django.db.models import Q
-from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
@@ -14,7 +13,7 @@ from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, User
 from news.calls.answers import save_answer
 from news.events.declining import absent_members, asks_who_is_coming
-from news.models import Post, Registration
+from news.models import CallAnswer, Post, Registration
 
 
 def coming_context(post: Post) -> dict[str, object]:
@@ -63,14 +62,11 @@ def coming_context(post: Post) -> dict[str, object]:
     }
 
 
-def clear_refusals_if_moved(request: HttpRequest, post: Post, before: Post) -> None:
-    """Forget who cannot come once the event is on another day, and tell the coordinator."""
-    if not post.is_ahead or timezone.localdate(post.starts_at) == timezone.localdate(before.starts_at):
-        return
-    if names := [str(answer) for answer in post.answers.select_related("member")]:
-        post.answers.all().delete()
-        message = gettext("These members could not come on the old day. Invite them again: %(names)s.")
-        messages.warning(request, message % {"names": ", ".join(names)})
+def outdated_refusals(stored: Post, new_start: datetime) -> list[CallAnswer]:
+    """Return the refusals that a new start takes back, because they were answers about the old time."""
+    if not stored.pk or new_start == stored.starts_at or new_start <= timezone.now():
+        return []
+    return list(stored.answers.select_related("member"))
 
 
 class RefusalStep(Step[Post]):

@@ -15,7 +15,8 @@ from news.mail.inviting import people_to_invite_again
 from news.models import CallAnswer, Post
 from news.respondents import Respondent
 from tests.support import factories
-from tests.support.news.posts import desk_url, invitation
+from tests.support.forms import filled_in
+from tests.support.news.posts import desk_url, form_url, invitation
 from tests.support.news.registrations import edit, register
 
 pytestmark = pytest.mark.django_db
@@ -44,8 +45,10 @@ def test_a_member_declines_from_its_link_and_a_registration_overrules_that(desk,
     register(meeting, "alfa", "Ona Onaitė", "Jonas Jonaitis")
     assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 1 negali, 1 neatsakė"
     assert "Dalyvauti negalėsime" not in open_link(meeting, "alfa").text
-    register(meeting, "beta")
+    [row] = register(meeting, "beta")
     assert count(desk, meeting) == "Dalyvaus 2 iš 3 narių, 1 neatsakė"
+    registering.cancel(meeting, row.pk)
+    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 2 neatsakė"
 
 
 def test_a_member_is_coming_only_while_one_of_its_people_has_a_place(desk, members):
@@ -106,11 +109,13 @@ def test_she_records_and_removes_a_refusal_and_only_the_silent_are_invited_again
     assert [person.email for person in again.people] == ["gama@example.org"]
 
 
-def test_a_refusal_outlasts_an_edit_but_not_a_move_to_another_day(desk, meeting, members):
+def test_a_refusal_outlasts_an_edit_but_not_a_new_time_that_she_confirms(desk, meeting, members):
     CallAnswer.objects.create(post=meeting, member=members["Beta"])
     edit(desk, meeting, venue="Vilnius")
     assert meeting.answers.count() == 1
     day = timezone.localdate(meeting.starts_at) + timedelta(days=7)
     page = edit(desk, meeting, starts_at=f"{day}T10:00", ends_at=f"{day}T12:00")
+    assert "ankstesniu laiku: Beta." in page.text
+    assert meeting.answers.count() == 1
+    desk.post(form_url(meeting), filled_in(page, "title_lt"))
     assert not meeting.answers.exists()
-    assert "Pakvieskite juos dar kartą: Beta." in page.text
