@@ -113,7 +113,7 @@ def test_an_area_in_use_is_not_removed_and_the_page_says_by_what(desk, applicant
 def test_an_area_with_a_meeting_is_not_removed(desk):
     area = require_not_none(Area.objects.first())
     factories.event(invited_area=area)
-    assert "Ši sritis naudojama (renginiai: 1)." in desk.post(delete(area), follow=True).text
+    assert "Ši sritis naudojama (renginiai ir apklausos: 1)." in desk.post(delete(area), follow=True).text
 
 
 def test_an_areas_page_leads_to_its_members_a_letter_and_a_meeting(desk, client):
