@@ -41,7 +41,7 @@ def _online_join_url(context: Context) -> str:
 
 def _declining_url(context: Context) -> str:
     if context["post"].counts_members:
-        return f"{LINK(context)}#cannot-come"
+        return f"{LINK(context)}?decline=1"
     return ""
 
 

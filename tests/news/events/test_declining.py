@@ -51,6 +51,12 @@ def test_a_member_declines_from_its_link_and_a_registration_overrules_that(desk,
     assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 2 neatsakė"
 
 
+def test_the_emailed_refusal_opens_on_its_own_button_and_saves_nothing_by_itself(client, meeting):
+    page = client.get(Respondent("beta@example.org").link(meeting)() + "?decline=1", follow=True)
+    assert ('name="decline"' in page.text, 'name="names"' in page.text) == (True, False)
+    assert not meeting.answers.exists()
+
+
 def test_a_member_is_coming_only_while_one_of_its_people_has_a_place(desk, members):
     meeting = factories.event(admits_guests=False, places=2)
     first, second = register(meeting, "alfa", "Ona Onaitė", "Jonas Jonaitis")
@@ -92,7 +98,7 @@ def test_the_invitation_offers_to_decline_whatever_its_wording(meeting, own_word
     if own_words:
         Wording.objects.create(template="news/emails/invitation", language="lt", subject="Kvietimas", text=own_words)
     text = invitation(meeting).content.text
-    assert f"{Respondent('ona@example.org').link(meeting)()}#cannot-come" in text.partition("Dalyvauti negalėsime")[2]
+    assert f"{Respondent('ona@example.org').link(meeting)()}?decline=1" in text.partition("Dalyvauti negalėsime")[2]
 
 
 def test_she_records_and_removes_a_refusal_and_only_the_silent_are_invited_again(desk, meeting, members):
