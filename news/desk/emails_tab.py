@@ -18,6 +18,7 @@ from news.models import Post
 LISTED = {
     "invitation": (_("Invitation"), "send"),
     "call": (_("Invitation"), "send"),
+    "survey": (_("Invitation"), "send"),
     "invited_again": (_("Repeated invitation"), "send"),
     "news_post": (_("The post, to subscribers"), "newspaper"),
     "mailing": (_("The post, to members"), "newspaper"),

@@ -78,6 +78,10 @@ def test_publishing_invites_all_people_of_its_members_and_no_subscriber(desk, me
     assert set(OutgoingMail.objects.values_list("subject", "confidential")) == {("Apklausa: Mokymų poreikis", True)}
 
 
+def test_its_tab_of_emails_lists_the_invitation(desk):
+    assert "Kvietimas" in desk.get(desk_url(published(desk), "?tab=emails")).text
+
+
 def test_a_scheduled_survey_is_emailed_when_it_appears_and_a_test_at_once(desk, coordinator):
     survey = factories.survey(status="draft")
     publish(desk, survey, _test="")
