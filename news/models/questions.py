@@ -23,6 +23,13 @@ def written_replies(replies: Replies) -> set[tuple[str, str]]:
     return {(label, reply) for label, reply in replies.items() if isinstance(reply, str)}
 
 
+def _join_choices(choices: list[str]) -> str:
+    """List the choices in one line, unless their own semicolons would make that ambiguous."""
+    if any(";" in choice for choice in choices):
+        return "\n".join(choices)
+    return "; ".join(choices)
+
+
 class StoredQuestion(TypedDict):
     label_lt: str
     kind: str
@@ -60,7 +67,7 @@ class Question:
         reply = replies.get(self.label_lt, "")
         if isinstance(reply, str):
             return reply
-        return "; ".join(words for choice, words in self.choices.items() if choice in reply)
+        return _join_choices([words for choice, words in self.choices.items() if choice in reply])
 
 
 class QuestionsField(PlainInMigrations, models.JSONField):
@@ -79,7 +86,7 @@ class QuestionsField(PlainInMigrations, models.JSONField):
 class RepliesField(PlainInMigrations, models.JSONField):
     def in_words(self, stored: Replies) -> str:
         return "\n".join(
-            f"{label} – {reply if isinstance(reply, str) else '; '.join(reply)}" for label, reply in stored.items()
+            f"{label} – {reply if isinstance(reply, str) else _join_choices(reply)}" for label, reply in stored.items()
         )
 
 

@@ -126,4 +126,4 @@ class Registration(models.Model):
 
     @property
     def unanswered_count(self) -> int:
-        return sum(question.label_lt not in self.replies for question in self.post.asked)
+        return sum(question.is_required and question.label_lt not in self.replies for question in self.post.asked)

@@ -23,6 +23,8 @@ class Tally:
     choices: list[tuple[str, list[str]]]
     # Each text, with its writer.
     texts: list[tuple[str, str]]
+    # Those who lack a required reply, because the question came later or the coordinator entered them.
+    missing: list[str]
 
 
 def tally(post: Post, rows: Iterable[Row]) -> list[Tally]:
@@ -35,7 +37,8 @@ def tally(post: Post, rows: Iterable[Row]) -> list[Tally]:
             for choice, words in question.choices.items()
         ]
         texts = replies if question.kind == Question.Kind.TEXT else []
-        tallies.append(Tally(question, len(replies), choices, texts))
+        missing = [name for name, given in named if question.is_required and question.label_lt not in given]
+        tallies.append(Tally(question, len(replies), choices, texts, missing))
     return tallies
 
 

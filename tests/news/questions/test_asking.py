@@ -56,9 +56,15 @@ def test_replies_are_counted_and_listed_in_the_readers_language():
         diet, room, _days = tally(POST, rows)
         table = with_reply_columns([["Name"], ["Ona"], ["Jonas"]], POST, rows)
     assert (diet.count, diet.texts) == (1, [("Riešutų", "Ona")])
+    assert (diet.missing, room.missing) == ([], ["Jonas"])
     assert room.choices == [("Single", []), ("Double", ["Ona"])]
     assert table == [
         ["Name", "What do you not eat?", "Room", DAYS.label_lt],
         ["Ona", "Riešutų", "Double", "Antradienis; Penktadienis"],
         ["Jonas", "", "", ""],
     ]
+
+
+def test_choices_with_semicolons_are_listed_on_lines_of_their_own():
+    question = replace(DAYS, options_lt="5S; Kaizen\nExcel")
+    assert question.reply_in_words({DAYS.label_lt: ["5S; Kaizen", "Excel"]}) == "5S; Kaizen\nExcel"
