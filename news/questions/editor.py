@@ -1,5 +1,6 @@
 """The field of the post's form in which the coordinator writes questions. It needs no script."""
 
+import re
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, cast
@@ -19,6 +20,8 @@ CHOICES_MAX = 30
 LABEL_LENGTH = 300
 CHOICES_LENGTH = 3000
 WORDS = ("label_lt", "options_lt", "label_en", "options_en")
+# A list that is pasted from a document brings its bullets.
+BULLETS = re.compile("^([•·▪●○◦‣■□☐\uf000-\uf0ff] ?|[-–—*] )+")
 
 # What the inputs of one question hold.
 type Card = Mapping[str, object]
@@ -61,7 +64,7 @@ class QuestionForm(Prompts, forms.Form):
                 self.fields[name].widget.attrs["readonly"] = True
 
     def full_clean(self) -> None:
-        """Find no fault with a question that is being removed."""
+        """Validate the card, and drop its errors if “Remove” is ticked."""
         super().full_clean()
         if self["is_removed"].data:
             self.errors.clear()
@@ -77,7 +80,8 @@ class QuestionForm(Prompts, forms.Form):
         data = self.cleaned_data
         data["label_en"] = clean_line(data["label_en"])
         for name in ("options_lt", "options_en"):
-            data[name] = "\n".join(filter(None, map(clean_line, lines(data[name]))))
+            choices = [BULLETS.sub("", clean_line(line)) for line in lines(data[name])]
+            data[name] = "\n".join(filter(None, choices))
         question = Question(**self.stored())
         if self.fixed:
             self.check_fixed(question, self.fixed)
@@ -92,8 +96,8 @@ class QuestionForm(Prompts, forms.Form):
         elif question.kind != Question.Kind.TEXT and not 0 < len(lithuanian) <= CHOICES_MAX:
             message = gettext("Write from 1 to %(count)d choices, one on each line.")
             self.add_error("options_lt", message % {"count": CHOICES_MAX})
-        elif len(set(lithuanian)) < len(lithuanian):
-            self.add_error("options_lt", gettext("Write each choice only once."))
+        elif repeated := [choice for choice in lithuanian if lithuanian.count(choice) > 1]:
+            self.add_error("options_lt", gettext("“%(choice)s” is there twice.") % {"choice": repeated[0]})
         elif english and len(english) != len(lithuanian):
             self.add_error("options_en", gettext("Write as many choices as in Lithuanian, in the same order."))
 

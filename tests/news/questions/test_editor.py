@@ -41,7 +41,7 @@ def test_an_event_without_questions_has_a_folded_editor_and_gets_them_tidied(des
     event = factories.event()
     cards = html.fromstring(desk.get(form_url(event)).text).xpath("//details[@class='question']")
     assert [one.get("open") for one in cards] == 15 * [None]
-    untidy = asdict(ROOM) | {"label_lt": " Kambarys ", "options_lt": " Vienvietis \r\n\r\nDvivietis\r\n"}
+    untidy = asdict(ROOM) | {"label_lt": " Kambarys ", "options_lt": "•\tVienvietis \r\n\r\n- Dvivietis\r\n"}
     assert save(desk, event, card(2, **untidy) | card(5, **asdict(DIET))).status_code == 302
     assert asked(event) == [ROOM, DIET]
 
