@@ -1,5 +1,6 @@
 """Tests of an event's questions: answering them on the site, reading them at the desk, and erasing the answers."""
 
+from dataclasses import replace
 from datetime import timedelta
 from io import BytesIO
 
@@ -79,9 +80,11 @@ def test_each_person_is_registered_with_their_own_answers(client, event):
 
 
 def test_answers_change_without_an_email_until_the_event_begins(client, event, ona, clock):
-    Post.objects.update(last_day=at(1, 9).date(), questions=stored(DIET, ROOM, DAYS))
+    Post.objects.update(last_day=at(1, 9).date(), questions=stored(DIET, ROOM, replace(DAYS, is_required=True)))
     Registration.objects.update(status="waiting")
     assert "Neatsakytų klausimų: 1." in client.get(own_page(client, event)).text
+    Post.objects.update(questions=stored(DIET, ROOM, DAYS))
+    assert "Neatsakytų" not in client.get(own_page(client, event)).text
     page = f"{own_page(client, event)}?answers={ona.pk}"
     shown = filled_in(client.get(page), "seen")
     assert "Riešutų" in "".join(shown.values())
