@@ -362,7 +362,7 @@ def test_an_event_link_for_the_old_address_says_where_the_registration_is(member
     event = factories.event()
     register(event, "ona")
     move_account("ona", "nauja", is_shared="no")
-    assert "prisijungę nauju adresu" in client.get(link(event, "ona"), follow=True).text
+    assert "prisijunkite nauju adresu" in client.get(link(event, "ona"), follow=True).text
 
 
 def test_unsubscribing_outlasts_an_older_choice_of_the_new_address():
