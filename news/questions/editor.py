@@ -56,18 +56,16 @@ class QuestionForm(Prompts, forms.Form):
         data = None
         if card is not None:
             data = {f"{prefix}-{name}": value for name, value in {"position": number, **card}.items()}
-        super().__init__(data, prefix=prefix, initial={"position": number}, label_suffix="")
+        super().__init__(data, prefix=prefix, initial={"position": number}, label_suffix="", empty_permitted=True)
         self.fixed = fixed
         for name in ("label_lt", "label_en"):
             # Words that were changed before the first answer came must stay editable, so that she can put them back.
             if fixed and getattr(fixed, name) and self[name].data == getattr(fixed, name):
                 self.fields[name].widget.attrs["readonly"] = True
 
-    def full_clean(self) -> None:
-        """Validate the card, and drop its errors if “Remove” is ticked."""
-        super().full_clean()
-        if self["is_removed"].data:
-            self.errors.clear()
+    def has_changed(self) -> bool:
+        """Return False if “Remove” is ticked, so that `empty_permitted` skips the card's validation."""
+        return not self["is_removed"].data
 
     def clean_label_lt(self) -> str:
         if label := clean_line(self.cleaned_data["label_lt"]):

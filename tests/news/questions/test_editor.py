@@ -115,7 +115,7 @@ def test_after_an_answer_she_adds_a_choice_english_and_a_question_and_rewords_an
 def test_removing_a_question_names_its_answers_first_and_asks_again_if_more_have_come(desk, members):
     survey = factories.survey(questions=stored(DIET, ROOM))
     CallAnswer.objects.create(post=survey, member=members["Alfa"], replies=REPLIES)
-    warned = save(desk, survey, card(1, is_removed="on"))
+    warned = save(desk, survey, card(1, is_removed="on", label_lt=""))
     assert "„Ko nevalgote?“ (atsakymų: 1)" in warned.text
     CallAnswer.objects.create(post=survey, member=members["Beta"], replies=REPLIES)
     warned = save(desk, survey, page=warned)

@@ -12,6 +12,8 @@ from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.desk.log.trails import describe_history_row
 from members.models import Area, Member, Municipality, User
+from news.models.questions import QuestionsField
+from tests.support.news.questions import DIET, ROOM, stored
 
 pytestmark = pytest.mark.django_db
 TRACKED = [model for model in apps.get_models() if hasattr(model, "events")]
@@ -24,6 +26,7 @@ VALUES = {
     models.DateField: (date(2025, 3, 4), date(2025, 3, 5)),
     models.FileField: ("site/stored-1.webp", "site/stored-2.webp"),
     PhoneNumberField: ("+37069811111", "+37069822222"),
+    QuestionsField: (stored(DIET), stored(DIET, ROOM)),
     models.CharField: ("senas", "naujas"),
     models.TextField: ("senas", "naujas"),
 }
