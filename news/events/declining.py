@@ -20,11 +20,10 @@ def asks_who_is_coming(post: Post) -> bool:
 
 
 def absent_members(post: Post) -> QuerySet[Member]:
-    """Return the invited members that have nobody on the list, each annotated with `has_declined`."""
+    """Return the invited members that have nobody on the list."""
     if not asks_who_is_coming(post):
         return Member.objects.none()
-    members = post.invited_members().exclude(Exists(post.registrations.listed().filter(member=OuterRef("pk"))))
-    return members.annotate(has_declined=Exists(post.answers.standing().filter(member=OuterRef("pk"))))
+    return post.invited_members().exclude(Exists(post.registrations.listed().filter(member=OuterRef("pk"))))
 
 
 @transaction.atomic
