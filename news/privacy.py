@@ -13,8 +13,9 @@ from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing, User
 from members.models.mailings import TO_MEMBERS
-from members.privacy.table_types import DownloadTable, PersonalDataTable
-from news.calls.privacy import describe_erasure, erase_answers
+from members.people.email_addresses import current_and_past_addresses
+from members.privacy.table_types import DownloadTable, PersonalDataTable, user_email_addresses
+from news.calls.privacy import describe_erasure, erase_answers, erase_earlier_texts, has_earlier_texts_q
 from news.events import privacy
 from news.events.registering import anonymise_registrations
 from news.models import CallAnswer, Post, Registration
@@ -48,7 +49,7 @@ def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
     cutoff = timezone.now() - retention
     is_old = Q(post__answer_by__lt=cutoff.date()) | (IS_REFUSAL & Q(post__ends_at__lt=cutoff))
     is_old |= TO_CALL & Q(post__is_call=False, changed_at__lt=cutoff)
-    return CallAnswer.objects.filter(is_old, ~Q(email="", text="") | Q(HAS_WRITTEN_REPLY))
+    return CallAnswer.objects.filter(is_old, ~Q(email="", text="", earlier_texts={}) | Q(HAS_WRITTEN_REPLY))
 
 
 def _count_old_responses(retention: timedelta) -> int:
@@ -65,6 +66,8 @@ def erase_old_responses(retention: timedelta) -> int:
     Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     anonymise_emails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
+    # Every text then counts as the last writer's, and goes with that name.
+    old_answers(retention).update(earlier_texts={})
     return anonymise_registrations(old_registrations(retention)) + erase_answers(old_answers(retention))
 
 
@@ -76,7 +79,8 @@ def erase_responses_of_address(address: str) -> int:
     """
     person = Respondent(address.lower())
     registrations = privacy.erase_own_registrations(Q(email=person.email), person.known_name())
-    return registrations + erase_answers(CallAnswer.objects.filter(email=person.email))
+    answers = erase_answers(CallAnswer.objects.filter(email=person.email))
+    return registrations + answers + erase_earlier_texts([person.email])
 
 
 def _answers_table(key: str, title: StrOrPromise, fields: str, kind: Q) -> PersonalDataTable:
@@ -96,6 +100,16 @@ def _answers_table(key: str, title: StrOrPromise, fields: str, kind: Q) -> Perso
     )
 
 
+def _erase_survey_answers(user: User) -> None:
+    erase_answers(CallAnswer.objects.filter(TO_SURVEY, privacy.erased_with_user_q(user)))
+    erase_earlier_texts(current_and_past_addresses(user))
+
+
+def _describe_erasure_in_surveys(user: User) -> list[str]:
+    theirs = privacy.erased_with_user_q(user) | has_earlier_texts_q(current_and_past_addresses(user))
+    return describe_erasure(CallAnswer.objects.filter(TO_SURVEY, theirs))
+
+
 TABLES = [
     PersonalDataTable(
         key="registrations",
@@ -113,12 +127,15 @@ TABLES = [
         kind=TO_CALL,
     ),
     # With only one column of the post, the PDF would label its title “Partner search”.
-    _answers_table(
+    PersonalDataTable(
         key="survey_answers",
+        model="news.CallAnswer",
         title=_("Your answers to surveys"),
-        # Colleagues may have changed the replies since, so those are in the member's download.
-        fields="changed_at post__title_lt post__answer_by member__name name email",
-        kind=TO_SURVEY,
+        # The replies and the last writer may be a colleague's. The replies are in the member's download.
+        fields="changed_at post__title_lt post__answer_by member__name",
+        of=lambda user: TO_SURVEY & (privacy.made_by_user_q(user) | has_earlier_texts_q(user_email_addresses(user))),
+        erase=_erase_survey_answers,
+        effects=_describe_erasure_in_surveys,
     ),
     _answers_table(
         key="refusals",

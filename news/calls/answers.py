@@ -1,5 +1,6 @@
 """Saves and withdraws the answers of members."""
 
+from django.db import transaction
 from django.db.models import QuerySet
 from django.shortcuts import get_object_or_404
 from django.utils import timezone
@@ -9,7 +10,7 @@ from members.models import Member, User
 from members.people.represented import members_represented_by
 from news.calls import forwarding
 from news.models import CallAnswer, Post
-from news.models.questions import Replies, written_replies
+from news.models.questions import Replies
 from news.respondents import Respondent
 
 
@@ -29,6 +30,7 @@ def lock_for_answering(
     return locked, member if has_access else None
 
 
+@transaction.atomic(savepoint=False)
 def save_answer(
     post: Post,
     member: Member,
@@ -45,37 +47,37 @@ def save_answer(
     warned that others would read it. Pass the call's `author` only if `person` was told that the author gets the
     answer. It is then emailed to them. Pass the person's `account` if they are logged in, and a survey's `replies`.
     """
-    values = {
-        "text": text,
-        "replies": replies or {},
-        "name": "",
-        "email": "",
-        "account": account,
-        "is_shared": False,
-        "is_for_author": author is not None,
-        "is_withdrawn": False,
-        "changed_at": timezone.now(),
-    }
+    # An erasure locks only the answer.
+    stored = post.answers.select_for_update().filter(member=member).first()
+    answer = CallAnswer(
+        post=post, member=member, text=text, replies=replies or {}, account=account, is_for_author=author is not None
+    )
     if person:
-        values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
-    if replies and _keeps_writer(post.answers.filter(member=member).first(), replies, person):
-        del values["name"], values["email"], values["account"]
-    same = post.answers.filter(member=member, text=text, email=person.email if person else "", is_for_author=True)
-    has_changed = not same.exists()
-    saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
+        answer.name = person.known_name()
+        answer.email = person.email
+        answer.is_shared = post.shares_answers
+    if stored:
+        answer.pk = stored.pk
+        answer.earlier_texts = _find_earlier_texts(stored, answer)
+    answer.save()
     if author:
-        forwarding.email_answer_to_call_author(saved, author, has_changed=has_changed)
-    else:
-        forwarding.cancel_answer_emails([saved])
-    return saved
+        is_same = stored and stored.is_for_author and (stored.text, stored.email) == (answer.text, answer.email)
+        forwarding.email_answer_to_call_author(answer, author, has_changed=not is_same)
+    elif stored:
+        forwarding.cancel_answer_emails([answer])
+    return answer
 
 
-def _keeps_writer(stored: CallAnswer | None, replies: Replies, person: Respondent | None) -> bool:
-    """Return whether a survey's texts are still those of the stored writer, with whom they would be erased."""
-    texts = written_replies(replies)
-    if not (stored and stored.email and texts):
-        return False
-    return person is None or texts <= written_replies(stored.replies)
+def _find_earlier_texts(stored: CallAnswer, new: CallAnswer) -> dict[str, list[str]]:
+    """Return `earlier_texts`. A text stays its writer's until a colleague changes it, and the desk only corrects it."""
+    earlier: dict[str, list[str]] = {}
+    for label, reply in stored.replies.items():
+        if not isinstance(reply, str) or label not in new.replies:
+            continue
+        writer = stored.writer_of(label)
+        if writer != new.email and (new.replies[label] == reply or not new.email):
+            earlier.setdefault(writer, []).append(label)
+    return earlier
 
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:

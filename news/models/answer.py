@@ -40,6 +40,8 @@ class CallAnswer(models.Model):
     account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     text = LongTextField(_("answer"), blank=True)
     replies = RepliesField(_("answers"), default=dict, db_default={}, blank=True)
+    # The questions whose texts were written by somebody else than the last writer, by that person's address.
+    earlier_texts = models.JSONField(default=dict, db_default={}, editable=False)
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
     # Whether the writer was told that the person who proposed the call gets the answer. Only then does that happen.
@@ -62,6 +64,10 @@ class CallAnswer(models.Model):
     def topic(self) -> str:
         """Return the label of the emails that bring this answer to the call's author, such as "answer:12"."""
         return f"answer:{self.pk}"
+
+    def writer_of(self, label: str) -> str:
+        """Return the address of whoever wrote the text for this question. It is empty for the coordinator."""
+        return next((address for address, labels in self.earlier_texts.items() if label in labels), self.email)
 
 
 class CallPartner(models.Model):

@@ -18,11 +18,6 @@ from cluster_portal.base.text.cleaning import PlainInMigrations, lines
 type Replies = dict[str, str | list[str]]
 
 
-def written_replies(replies: Replies) -> set[tuple[str, str]]:
-    """Return the texts among the replies, each with its question."""
-    return {(label, reply) for label, reply in replies.items() if isinstance(reply, str)}
-
-
 def _join_choices(choices: list[str]) -> str:
     """List the choices in one line, unless their own semicolons would make that ambiguous."""
     if any(";" in choice for choice in choices):

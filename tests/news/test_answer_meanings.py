@@ -58,7 +58,7 @@ def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
     user = User.objects.get(email=ALFA.email)
     user.representations.update(role="editor")
     preview = " ".join(describe_erasure_effects(user))
-    assert "Pasirinkti variantai išlieka" in preview
+    assert "kitų žmonių tekstai išlieka" in preview
     assert "negali dalyvauti" in preview
     assert "partnerių" not in preview
     anonymise(user, coordinator)
@@ -66,13 +66,33 @@ def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
 
 
 @pytest.mark.parametrize(
-    ("changer", "text", "writer"),
-    [(None, "Žuvies", "alfa"), (None, "Sojos", "alfa"), ("kolega", "Žuvies", "alfa"), ("kolega", "Sojos", "kolega")],
+    ("erased", "remaining"),
+    [("alfa", {"Kiek?": "Du", "Kur?": "Kaune"}), ("kolega", {DIET.label_lt: "Žuvies.", "Kiek?": "Du"})],
 )
-def test_the_texts_are_erased_with_the_last_person_who_wrote_one(survey, members, changer, text, writer):
-    person = changer and Respondent(f"{changer}@example.org")
-    save_answer(survey, members["Alfa"], "", person, replies={DIET.label_lt: text, ROOM.label_lt: ["Vienvietis"]})
-    assert survey.answers.get().email == f"{writer}@example.org"
+@pytest.mark.parametrize("last", ["alfa", "kolega", "trecias", None])
+def test_each_text_is_erased_with_its_own_writer(survey, members, last, erased, remaining):
+    # The coordinator corrects Alfa's text and enters one. Then a colleague adds one, and somebody changes a choice.
+    entered = REPLIES | {DIET.label_lt: "Žuvies.", "Kiek?": "Du"}
+    save_answer(survey, members["Alfa"], "", replies=entered)
+    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=entered | {"Kur?": "Kaune"})
+    choices = {ROOM.label_lt: ["Vienvietis"]}
+    person = last and Respondent(f"{last}@example.org")
+    save_answer(survey, members["Alfa"], "", person, replies=entered | {"Kur?": "Kaune"} | choices)
+    assert privacy.erase_responses_of_address(f"{erased}@example.org")
+    assert survey.answers.get().replies == remaining | choices
+    assert f"{erased}@" not in str(survey.answers.values().get())
+
+
+@pytest.mark.parametrize(("text", "remaining"), [("Žuvies", CHOICES), ("Sojos", {DIET.label_lt: "Sojos", **CHOICES})])
+def test_a_text_is_a_users_own_until_a_colleague_rewrites_it(survey, members, coordinator, text, remaining):
+    user = User.objects.get(email=ALFA.email)
+    user.representations.update(role="editor")
+    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES | {DIET.label_lt: text})
+    is_own = text == "Žuvies"
+    assert (survey.title in " ".join(describe_erasure_effects(user))) == is_own
+    assert ("survey_answers" in row_counts(privacy.TABLES, user)) == is_own
+    anonymise(user, coordinator)
+    assert survey.answers.values_list("email", "replies").get() == ("kolega@example.org", remaining)
 
 
 def test_a_member_whose_whole_answer_is_erased_is_silent_again(survey, members):
@@ -85,12 +105,14 @@ def test_the_retention_period_begins_at_the_end_and_covers_entered_texts(survey,
     month = timedelta(days=30)
     long_ago = timezone.now() - 2 * month
     closed = factories.survey("closed", answer_by=long_ago.date())
-    save_answer(closed, members["Beta"], "", replies=REPLIES)
+    save_answer(closed, members["Beta"], "", Respondent("beta@example.org"), replies=REPLIES)
+    save_answer(closed, members["Beta"], "", replies=REPLIES | {"Kiek?": "Du"})
     save_answer(factories.event("past", starts_at=long_ago), members["Alfa"], "", ALFA)
     CallAnswer.objects.update(changed_at=long_ago)
     assert [answer.post.slug for answer in privacy.old_answers(month)] == ["closed", "past"]
     privacy.erase_old_responses(month)
     assert closed.answers.get().replies == CHOICES
+    assert "beta@" not in str(closed.answers.values().get())
     assert not privacy.old_answers(month).exists()
 
 
