@@ -12,7 +12,7 @@ from django.core import signing
 from django.urls import reverse
 
 from members.models import Member, User
-from members.people.represented import members_of_address
+from members.people.represented import is_address_q, members_of_address
 from news.models import Post
 
 SALT = "news.events"
@@ -28,7 +28,7 @@ class Respondent(NamedTuple):
     name: str = ""
 
     def account(self) -> User | None:
-        return User.objects.filter(email__iexact=self.email, is_active=True).first()
+        return User.objects.filter(is_address_q("email", self.email), is_active=True).first()
 
     def logged_in_account(self, user: User | AnonymousUser) -> User | None:
         """Return the user if they are this person. An emailed link proves no account, as colleagues may share it."""
@@ -37,13 +37,11 @@ class Respondent(NamedTuple):
         return None
 
     def member(self) -> Member | None:
-        """Return the active member that this person acts for, or None.
+        return members_of_address(self.email).preferred()
 
-        A member that they represent is preferred to one that only lists their email address.
-        """
-        members = members_of_address(self.email)
-        with_role = [member for member in members.active if member.pk in members.with_role]
-        return next(iter(with_role or members.active), None)
+    def member_with_pk(self, pk: int | None) -> Member | None:
+        """Return the active member with this primary key, if this person acts for it."""
+        return next((member for member in members_of_address(self.email).active if member.pk == pk), None)
 
     def known_name(self) -> str:
         """Return this person's name, or "". It is also found after their removal, so that their places can be freed."""
@@ -66,10 +64,6 @@ class Respondent(NamedTuple):
             if member.contact_email.lower() == self.email.lower():
                 return member.contact_name
         return ""
-
-    def may_come(self, post: Post) -> bool:
-        """Return whether this person may register: the event admits guests, or they act for a member."""
-        return post.admits_guests or self.member() is not None
 
     def token(self, post: Post) -> str:
         """Return the signed token that identifies this person for this post.

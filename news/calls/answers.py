@@ -15,9 +15,9 @@ from news.respondents import Respondent
 
 
 def lock_for_answering(
-    post: Post, member: Member, person: Respondent, account: User | None
+    post: Post, member_pk: int | None, person: Respondent, account: User | None
 ) -> tuple[Post, Member | None]:
-    """Return the locked post, and the member unless the person has ceased to act for it.
+    """Return the locked post, and the member with this primary key if the person acts for it.
 
     The account, the member and the post are locked in this order. A merge and a loss of access keep it too, so none
     deadlock.
@@ -25,9 +25,9 @@ def lock_for_answering(
     post.render_ahead()
     if account:
         lock_for_share(User.objects.filter(pk=account.pk))
-    has_access = lock_for_share(members_represented_by(person.email).filter(pk=member.pk))
+    has_access = lock_for_share(members_represented_by(person.email).filter(pk=member_pk))
     locked = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
-    return locked, member if has_access else None
+    return locked, Member.objects.get(pk=member_pk) if has_access else None
 
 
 @transaction.atomic(savepoint=False)

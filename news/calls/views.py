@@ -15,8 +15,9 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import OptimisticLockForm, hash_field_values
 from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.admin import parse_pk
 from members.models import Member, User
-from members.people.represented import members_of_address, members_represented_by
+from members.people.represented import members_of_address
 from members.permissions import may_read_for_members
 from news.calls.answers import lock_for_answering, save_answer, withdraw
 from news.models import CallAnswer, Post
@@ -166,9 +167,11 @@ def handle_answer_form(
         data = request.POST
 
     account = person.logged_in_account(request.user)
-    member = next((one for one in members_represented_by(person.email) if str(one.pk) == data.get("member")), None)
-    if is_sent and member:
-        post, member = lock_for_answering(post, member, person, account)
+    member_pk = parse_pk(Member, data.get("member", ""))
+    if is_sent:
+        post, member = lock_for_answering(post, member_pk, person, account)
+    else:
+        member = person.member_with_pk(member_pk)
 
     form = None
     if member and member != post.source:

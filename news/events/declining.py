@@ -8,7 +8,6 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 
 from members.models import Member, User
-from members.people.represented import members_represented_by
 from news.calls.answers import lock_for_answering, save_answer
 from news.events.registering import RegistrationRefused
 from news.models import Post
@@ -29,9 +28,7 @@ def absent_members(post: Post) -> QuerySet[Member]:
 @transaction.atomic
 def decline(post: Post, person: Respondent, member_pk: int | None, account: User | None) -> None:
     """Record that one of the person's members cannot come. Pass their `account` if they are logged in."""
-    member = next((one for one in members_represented_by(person.email) if one.pk == member_pk), None)
-    if member:
-        post, member = lock_for_answering(post, member, person, account)
+    post, member = lock_for_answering(post, member_pk, person, account)
     if member is None or not absent_members(post).filter(pk=member.pk).exists():
         raise RegistrationRefused(
             _("Nothing was saved: somebody of your organisation has registered, or the event is no longer ahead.")

@@ -93,7 +93,7 @@ def notify_participants(
     skipped. A recipient gets only one email with a given `key`. Without a `key`, every call sends a new email.
     """
     people = group_registrations_by_address(
-        post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post))
+        post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post, addresses))
     )
     if not people:
         return

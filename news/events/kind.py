@@ -256,7 +256,7 @@ class EventKind(PostKind):
     def expects_guest(self, email: str) -> bool:
         """Return whether this email address is registered for the event, and its holder has not lost member access."""
         is_registered = self.post.registrations.listed().filter(email=email).exists()
-        return is_registered and email not in addresses_of_outsiders(self.post)
+        return is_registered and not addresses_of_outsiders(self.post, [email])
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person registers or cancels. Return the response `afterwards` on success."""

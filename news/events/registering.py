@@ -4,18 +4,18 @@ Every change is made under the post's row lock and queues its emails in the same
 twice, and nobody waits while a place is free.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from itertools import product
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
 from members.models import User
-from members.people.represented import members_represented_by, was_removed
+from members.people.represented import members_of_address, members_represented_by, was_removed
 from news.events import emails
 from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
 from news.events.outsiders import registrations_of_outsiders
@@ -50,17 +50,17 @@ def why_closed(post: Post) -> str:
     return ""
 
 
-def why_cannot_register(post: Post, person: Respondent) -> str:
-    """Return why this person cannot register anybody for the event, or an empty string if they can."""
+def why_cannot_register(post: Post, address: str, *, has_member: bool) -> str:
+    """Return why the address cannot register anybody for the event, or an empty string if it can."""
     if reason := why_closed(post):
         return reason
-    if person.may_come(post):
+    if post.admits_guests or has_member:
         return ""
     only_members = _(
         "This event is for members only, and %(address)s is not the address of an active member’s representative. "
         "Ask your organisation’s representative or the coordinator to register you."
     )
-    return only_members % {"address": person.email}
+    return only_members % {"address": address}
 
 
 @transaction.atomic
@@ -96,17 +96,16 @@ def register(
     post = lock_post(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
-    if why := why_cannot_register(post, person):
+    represented = members_of_address(person.email)
+    members = {member.pk: member for member in represented.active}
+    if why := why_cannot_register(post, person.email, has_member=bool(members)):
         raise RegistrationRefused(why)
     if replies and post.questions != shown_questions:
         raise RegistrationRefused(_("This page was out of date, so nothing was done. Check it and try again."))
+    if member_pk and member_pk not in members:
+        raise RegistrationRefused(_("Choose the organisation."))
 
-    member = person.member()
-    if member_pk:
-        member = members_represented_by(person.email).filter(pk=member_pk).first()
-        if member is None:
-            raise RegistrationRefused(_("Choose the organisation."))
-    members = set(members_represented_by(person.email).values_list("pk", flat=True))
+    member = members[member_pk] if member_pk else represented.preferred()
     new = []
     taken_over = []
     for name in deduplicate_names(names):
@@ -154,7 +153,7 @@ def register(
 
 
 def _may_take_over_registration(
-    person: Respondent, members: set[int], typed: Registration, known: Registration
+    person: Respondent, members: Collection[int], typed: Registration, known: Registration
 ) -> bool:
     """Return whether the existing registration `known` should move to this person's email address.
 
@@ -230,7 +229,8 @@ def eligible_waiting_list(post: Post) -> RegistrationQuerySet:
 
     If the event admits guests, nobody is left out.
     """
-    return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
+    outsiders = registrations_of_outsiders(post, Q(status=State.WAITING))
+    return post.registrations.waiting().exclude(pk__in=[row.pk for row in outsiders])
 
 
 def fill_places_from_waiting_list(post: Post) -> list[Registration]:

@@ -36,7 +36,7 @@ def change_replies(
             post = lock_post(post.pk)
         theirs = post.registrations.active().filter(email=person.email)
         row = theirs.filter(pk=parse_pk(Registration, request.GET["answers"])).first()
-        if row is None or person.email in addresses_of_outsiders(post):
+        if row is None or addresses_of_outsiders(post, [person.email]):
             return _refuse(request, gettext("This registration has been cancelled, or is not yours."))
         if not post.is_ahead:
             why = gettext("The event has started or was cancelled, so registrations can no longer be changed.")

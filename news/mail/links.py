@@ -51,7 +51,7 @@ def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
     if not may_use_emailed_link(person, post):
         why = gettext("This link no longer works: the post is for members only, and your email address has no access.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
-    if account := person.account():
+    if request.user.is_authenticated and (account := person.account()):
         refuse_other_user(account, request, typed)
     # The next page gets a token without the person's name. Otherwise its form would offer that name again.
     token_without_name = Respondent(person.email).token(post)
@@ -63,6 +63,7 @@ def _has_moved_away(person: Respondent, post: Post) -> bool:
 
     The link cannot follow the account, because somebody else may read the old mailbox.
     """
-    if person.name or person.member() or person.account() or post.registrations.filter(email=person.email).exists():
+    changes = AccountChange.objects.filter(what=AccountChange.What.EMAIL_CHANGED, old_address=person.email)
+    if person.name or not changes.exists():
         return False
-    return AccountChange.objects.filter(what=AccountChange.What.EMAIL_CHANGED, old_address=person.email).exists()
+    return not (person.member() or person.account() or post.registrations.filter(email=person.email).exists())

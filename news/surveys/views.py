@@ -11,6 +11,7 @@ from django.utils.translation import gettext
 
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member, User
 from members.people.represented import members_of_address
@@ -28,28 +29,33 @@ from news.text import make_html_responsive
 class SurveyForm(RepliesForm):
     """The form for one member's answer. A member that has left the working group can only read what it answered."""
 
-    def __init__(self, post: Post, member: Member, data: QueryDict | None = None) -> None:
+    def __init__(self, post: Post, member: Member, data: QueryDict | None = None, *, is_changing: bool = False) -> None:
+        """Leave out the questions if the member has answered, unless it `is_changing` its answer."""
         super().__init__(data, state="", auto_id=f"id_%s_{member.pk}")
+        self.post = post
         self.member = member
         self.answer = post.answers.standing().filter(member=member).first()
-        self.is_invited = post.invited_members().filter(pk=member.pk).exists()
+        self.is_invited = post.invited_area_id is None or post.invited_members().filter(pk=member.pk).exists()
         self.may_answer = self.is_invited and post.is_open_survey and not post.is_hidden
-        self.ask(post, self.answer.replies if self.answer else None)
+        self.is_shown = self.may_answer and (is_changing or self.answer is None)
+        if self.is_shown:
+            self.ask(post, self.answer.replies if self.answer else None)
 
     def saved_replies(self) -> list[tuple[str, str]]:
-        return [(question.label, question.reply_in_words(self.given or {})) for question in self.asked]
+        replies = require_not_none(self.answer).replies
+        return [(question.label, question.reply_in_words(replies)) for question in self.post.asked]
 
 
 def forms_context(
-    post: Post, user: User | AnonymousUser, person: Respondent | None, sent: SurveyForm | None = None
+    post: Post, user: User | AnonymousUser, person: Respondent | None, opened: SurveyForm | None = None
 ) -> dict[str, object]:
-    """Return a form for each of the person's members that is invited or has answered. `sent` is shown again.
+    """Return a form for each of the person's members that is invited or has answered. `opened` is one of them.
 
     A preview, which has no person, and staff who have no form get a sample of the questions.
     """
     forms = []
     for member in members_of_address(person.email).active if person else []:
-        form = sent if sent and sent.member == member else SurveyForm(post, member)
+        form = opened if opened and opened.member == member else SurveyForm(post, member)
         if form.is_invited or form.answer:
             forms.append(form)
     sample = None
@@ -78,15 +84,20 @@ def logged_in_survey_view(request: HttpRequest, slug: str) -> HttpResponseBase:
 def handle_survey_form(
     request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: QueryDict | None = None
 ) -> HttpResponseBase:
-    """Show the person's forms, or on POST save an answer. The arguments are those of a call's `handle_answer_form`."""
+    """Show the person's forms, or on POST save an answer. The arguments are those of a call's `handle_answer_form`.
+
+    The query parameter `member` opens the form of a member that has answered.
+    """
     is_sent = request.method == "POST"
     data = request.POST if is_sent else waiting or QueryDict()
     account = person.logged_in_account(request.user)
-    member = next((one for one in members_of_address(person.email).active if str(one.pk) == data.get("member")), None)
-    if is_sent and member:
-        post, member = lock_for_answering(post, member, person, account)
+    member_pk = parse_pk(Member, (data or request.GET).get("member", ""))
+    if is_sent:
+        post, member = lock_for_answering(post, member_pk, person, account)
+    else:
+        member = person.member_with_pk(member_pk)
 
-    form = SurveyForm(post, member, data) if member else None
+    form = SurveyForm(post, member, data or None, is_changing=True) if member else None
     if is_sent and form and form.may_answer and form.is_valid():
         save_answer(post, form.member, "", person, account=account, replies=form.replies())
         messages.success(request, gettext("Thank you. The coordinator has your answer."))

@@ -61,7 +61,7 @@ def register_with_replies(stopwatch: Stopwatch) -> None:
     create_owners()
     member, *others = Member.objects.public()
     replies = build_replies()
-    event = factories.event("misija", questions=stored(*replies))
+    event = factories.event("misija", questions=stored(*replies), admits_guests=False)
     given = {question.label_lt: reply for question, reply in replies.items()}
     for other in others:
         email = f"{other.slug}@example.org"

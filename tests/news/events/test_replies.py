@@ -5,7 +5,9 @@ from datetime import timedelta
 from io import BytesIO
 
 import pytest
+from django.db import connection
 from django.test import Client
+from django.test.utils import CaptureQueriesContext
 from openpyxl import load_workbook
 
 from cluster_portal.mail.models import OutgoingMail
@@ -74,9 +76,22 @@ def test_each_person_is_registered_with_their_own_answers(client, event):
     assert replies(event) == []
     for _press in range(2):
         assert client.post(page, {"names": "Ona", **TYPED}).status_code == 302
-    assert "Žuvies" not in client.get(page).text
-    client.post(page, {"names": "Jonas", **sent({ROOM: "Dvivietis"})})
+    registered = client.get(page).text
+    assert (f"{page}?colleague=1" in registered, DIET.label_lt in registered) == (True, False)
+    blank = client.get(f"{page}?colleague=1")
+    assert (DIET.label_lt in blank.text, "Žuvies" in blank.text) == (True, False)
+    client.post(page, filled_in(blank, "names") | {"names": "Jonas", **sent({ROOM: "Dvivietis"})})
     assert replies(event) == [SAVED, {ROOM.label_lt: ["Dvivietis"]}]
+
+
+def test_a_representatives_registration_needs_no_search_for_removed_people(event, ona):
+    Post.objects.update(admits_guests=False)
+    member = factories.member()
+    Registration.objects.update(member=member, email="kita@example.org")
+    represent(member)
+    with CaptureQueriesContext(connection) as queries:
+        answered(event, "ona", "Jonas Jonaitis")
+    assert not [query for query in queries if "members_representativeevent" in query["sql"]]
 
 
 def test_answers_change_without_an_email_until_the_event_begins(client, event, ona, clock):

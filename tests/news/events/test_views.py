@@ -127,7 +127,7 @@ def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(clie
     event = factories.event()
     register(event, "ona")
     page = own_page(client, event, name="Jonas")
-    assert re.search(r"(?s)<details open>.*Jonas</textarea>", markup(client.get(page)))
+    assert re.search(r"(?s)<details id=.colleague. open>.*Jonas</textarea>", markup(client.get(page)))
     assert "<details open>" not in markup(client.post(page, {"names": "Jonas Jonaitis"}, follow=True))
     assert list(statuses(event)) == ["Ona", "Jonas Jonaitis"]
 
@@ -232,7 +232,7 @@ def test_no_form_takes_a_phone_or_an_address_for_a_name(typed):
     data = {"name": typed, "names": typed, "email": "ona@example.org"}
     for form in (
         registration_views.AskForLinkForm(data),
-        registration_views.RegistrationForm(data, state=""),
+        registration_views.RegistrationForm(event, [], data),
         AddAttendee(data, record=event),
         CorrectionForm(data, instance=row),
     ):

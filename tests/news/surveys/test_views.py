@@ -51,7 +51,11 @@ def test_a_member_answers_by_the_link_and_a_colleague_changes_it_logged_in(surve
 
     represent(members["Alfa"], "kolega")
     browser = logged_in("kolega")
-    typed = filled_in(browser.get(survey.get_absolute_url()), "member") | sent({DAYS: ["Antradienis"]})
+    changing = f"{form_url(survey)}?member={members['Alfa'].pk}"
+    saved = browser.get(survey.get_absolute_url()).text
+    assert (QUOTED in saved, changing in saved, 'name="member"' in saved) == (True, True, False)
+    assert QUOTED not in logged_in("beta").get(changing).text
+    typed = filled_in(browser.get(changing), "member") | sent({DAYS: ["Antradienis"]})
     assert browser.post(form_url(survey), typed).url == survey.get_absolute_url()
     assert replies(survey) == {"Alfa": SAVED | {DAYS.label_lt: ["Antradienis"]}}
 
