@@ -31,11 +31,11 @@ for (const table of document.querySelectorAll("#result_list")) {
   table.classList.add("is-labelled");
 }
 // The first invalid field may be far below the error notice, so focus it, unless the user is already typing.
-if (document.activeElement === document.body)
-  document
-    .querySelector("#content .errorlist:not(.nonfield)")
-    ?.parentElement.querySelector("input:not([type=hidden], .kept-files *), select, textarea")
-    ?.focus();
+if (document.activeElement === document.body) {
+  const field = document.querySelector("#content .errorlist:not(.nonfield)")?.parentElement;
+  const inputs = "input:not([type=hidden], .kept-files *), select, textarea";
+  (field?.querySelector(".question [aria-invalid]") ?? field?.querySelector(inputs))?.focus();
+}
 // A screen reader starts a new page at the focus, so move that to the result of the step that was taken. A URL with a
 // fragment keeps the user's place instead. The result is then inserted again, because only a change is announced.
 for (const result of document.querySelectorAll(".messages")) {

@@ -82,7 +82,8 @@ def test_she_asks_and_reads_the_answers(person, coordinator, live_server, settin
     expect(phone.locator(".error-summary")).to_contain_text("Atsakykite į šį klausimą.")
     thumb.press("radio", "Dvivietis")
     thumb.press("button", "Registruotis")
-    phone.get_by_text("Registruoti kolegą").click()
+    check_without_leaving(phone, auditor)
+    thumb.press("link", "Užregistruoti kolegą")
     phone.get_by_label("Vardas ir pavardė").fill("Jonas Jonaitis")
     for role, name in (("radio", "Dvivietis"), ("checkbox", "Antradienis"), ("checkbox", "Penktadienis")):
         thumb.press(role, name)
@@ -94,6 +95,8 @@ def test_she_asks_and_reads_the_answers(person, coordinator, live_server, settin
             check_without_leaving(phone, auditor)
         thumb.press("radio", room)
         thumb.press("checkbox", "Penktadienis")
+        phone.locator("main [type=submit]").click()
+        thumb.press("link", "Keisti atsakymą")
         phone.get_by_label("Pastabos").fill(f"={who}")
         phone.locator("main [type=submit]").click()
         expect(phone.locator("main")).to_contain_text("Jūsų organizacijos atsakymas gautas.")
@@ -126,3 +129,6 @@ def test_she_asks_and_reads_the_answers(person, coordinator, live_server, settin
     ]
     hand.press("link", "Redaguoti")
     check_without_leaving(desk, auditor)
+    auditor.fill("[name=questions-2-options_lt]", "Kitas")
+    auditor.locator("[name=_save]").first.click()
+    expect(auditor.locator("[name=questions-2-options_lt]")).to_be_focused()
