@@ -11,8 +11,9 @@ from cluster_portal.desk.admin import parse_pk, submitted_data
 from news.events.outsiders import addresses_of_outsiders
 from news.events.privacy import last_day_of_replies
 from news.events.registering import lock_post
+from news.mail.links import render_closed_link
 from news.models import Post, Registration
-from news.questions.asking import RepliesForm, typed_replies
+from news.questions.asking import RepliesForm
 from news.respondents import Respondent
 
 
@@ -37,10 +38,10 @@ def change_replies(
         theirs = post.registrations.active().filter(email=person.email)
         row = theirs.filter(pk=parse_pk(Registration, request.GET["answers"])).first()
         if row is None or addresses_of_outsiders(post, [person.email]):
-            return _refuse(request, gettext("This registration has been cancelled, or is not yours."))
+            return render_closed_link(request, gettext("This registration has been cancelled, or is not yours."))
         if not post.is_ahead:
             why = gettext("The event has started or was cancelled, so registrations can no longer be changed.")
-            return _refuse(request, why)
+            return render_closed_link(request, why)
         form = build_replies_form(post, row, submitted_data(request))
         if form.is_valid():
             row.replies = form.replies()
@@ -49,7 +50,3 @@ def change_replies(
             return afterwards
     context = {"post": post, "row": row, "form": form, "replies_kept_until": last_day_of_replies(post)}
     return render(request, "news/events/replies.html", context, status=422 if form.errors else 200)
-
-
-def _refuse(request: HttpRequest, why: str) -> HttpResponseBase:
-    return render(request, "news/closed_link.html", {"why": why, "typed": typed_replies(request.POST)}, status=410)

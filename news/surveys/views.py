@@ -16,7 +16,7 @@ from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member, User
 from members.people.represented import members_of_address
 from news.calls.answers import lock_for_answering, save_answer
-from news.mail.links import CLOSED_LINK_TEMPLATE
+from news.mail.links import render_closed_link
 from news.mail.mail_kinds import invitation_text
 from news.models import Post
 from news.permissions import readable_posts
@@ -71,11 +71,10 @@ def logged_in_survey_view(request: HttpRequest, slug: str) -> HttpResponseBase:
     try:
         post = get_post_by_slug_or_404(readable_posts(request.user).filter(is_survey=True), slug)
     except Http404:
-        typed = typed_replies(waiting or request.POST)
-        if not typed:
+        if not typed_replies(waiting or request.POST):
             raise
         why = gettext("The survey is no longer published, or you no longer have access to it.")
-        return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=404)
+        return render_closed_link(request, why, 404, waiting)
     person = require_not_none(respondent_for_user(request.user))
     return handle_survey_form(request, post, person, redirect(post), waiting)
 

@@ -85,12 +85,17 @@ def build_rescheduled_copy(event: Post, start: datetime) -> Post:
     return copy
 
 
-def copy_files(documents: Iterable[Document], post: Post) -> None:
-    """Attach a copy of each file to the post. They cannot be shared, because a file is deleted with its row."""
+@transaction.atomic
+def save_copy(post: Post, documents: Iterable[Document]) -> Post:
+    """Save the new post with a copy of each file. Files cannot be shared, because one is deleted with its row."""
+    lock_table(Post)
+    post.slug = Post.free_slug(post.title_lt)
+    post.save()
     for document in documents:
         with document.file.open() as stored:
             content = ContentFile(stored.read())
         Document(post=post).keep(document.name, document.content_type, content, document.inner_files)
+    return post
 
 
 class CopyEvent(Step[Post]):
@@ -178,23 +183,14 @@ class CopyEvent(Step[Post]):
         if existing:
             self.copy = existing
             return gettext("This event already exists at that time, so no other copy was made.")
-        try:
-            self.copy = self.save_copy(start)
-        except (NoStorage, FileNotFoundError) as error:
-            raise StepRefused(gettext("The files could not be copied. Untick them, or try again later.")) from error
-        return gettext("The copy has been saved as a draft.")
-
-    @transaction.atomic
-    def save_copy(self, start: datetime) -> Post:
-        """Save and return the draft of the new event, with the chosen files."""
         copy = build_rescheduled_copy(self.record, start)
         if self.cleaned_data.get("invites_waiting"):
             copy.waiting_list_of = self.record
-        lock_table(Post)
-        copy.slug = Post.free_slug(copy.title_lt)
-        copy.save()
-        copy_files(self.record.documents.filter(pk__in=self.cleaned_data.get("copied_files", [])), copy)
-        return copy
+        try:
+            self.copy = save_copy(copy, self.record.documents.filter(pk__in=self.cleaned_data.get("copied_files", [])))
+        except (NoStorage, FileNotFoundError) as error:
+            raise StepRefused(gettext("The files could not be copied. Untick them, or try again later.")) from error
+        return gettext("The copy has been saved as a draft.")
 
     def success_url(self) -> str:
         """Return the URL of the copy's form or publishing page, or of its overview if it has appeared already."""

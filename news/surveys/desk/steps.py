@@ -3,14 +3,12 @@
 from datetime import timedelta
 from typing import Any
 
-from django.db import transaction
 from django.db.models import Q
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import lock_table
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.desk.admin import parse_pk
@@ -18,7 +16,7 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import Member, User
 from news.calls.answers import save_answer
 from news.calls.closing import close_call
-from news.events.desk.copying import copy_files
+from news.events.desk.copying import save_copy
 from news.models import TEXTS, Post
 from news.questions.asking import RepliesForm
 
@@ -109,18 +107,10 @@ class CopySurvey(Step[Post]):
         values = {name: getattr(survey, name) for name in (*TEXTS, "questions", "invited_area_id")}
         values |= {"is_survey": True, "members_only": True, "answer_by": last_day, "status": Post.Status.DRAFT}
         try:
-            self.copy = Post.objects.filter(**values).first() or self.save_copy(Post(**values))
+            self.copy = Post.objects.filter(**values).first() or save_copy(Post(**values), survey.documents.all())
         except (NoStorage, FileNotFoundError) as error:
             raise StepRefused(gettext("The files could not be copied. Try again later.")) from error
         return gettext("The copy has been saved as a draft.")
-
-    @transaction.atomic
-    def save_copy(self, copy: Post) -> Post:
-        lock_table(Post)
-        copy.slug = Post.free_slug(copy.title_lt)
-        copy.save()
-        copy_files(self.record.documents.all(), copy)
-        return copy
 
     def success_url(self) -> str:
         return reverse("admin:news_post_change", args=[self.copy.pk])
