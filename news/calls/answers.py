@@ -25,9 +25,10 @@ def lock_for_answering(
     post.render_ahead()
     if account:
         lock_for_share(User.objects.filter(pk=account.pk))
-    has_access = lock_for_share(members_represented_by(person.email).filter(pk=member_pk))
-    locked = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
-    return locked, Member.objects.get(pk=member_pk) if has_access else None
+    member = None
+    if member_pk and lock_for_share(members_represented_by(person.email).filter(pk=member_pk)):
+        member = Member.objects.get(pk=member_pk)
+    return get_object_or_404(Post.objects.select_for_update(), pk=post.pk), member
 
 
 @transaction.atomic(savepoint=False)
