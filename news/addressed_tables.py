@@ -8,7 +8,7 @@ from members.models import Member, User
 from members.people.moving import AddressedTable, organisations_at
 from news.events.namesakes import is_same_name
 from news.events.registering import move_registrations_to_address
-from news.models import CallAnswer, Registration
+from news.models import CallAnswer, Registration, TextWriter
 
 
 class Responses[Row: Model](AddressedTable[Row]):
@@ -42,3 +42,7 @@ class Answers(Responses[CallAnswer]):
     """The answers of members, each of which has the address of the person who last wrote it."""
 
     model = CallAnswer
+
+
+class TextWriters(Responses[TextWriter]):
+    model = TextWriter

@@ -3,7 +3,8 @@
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
-from django.db.models import BooleanField, Func, Q, QuerySet, Value
+from django.db import transaction
+from django.db.models import BooleanField, F, Func, Q, QuerySet, Value
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -13,13 +14,13 @@ from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing, User
 from members.models.mailings import TO_MEMBERS
-from members.people.email_addresses import current_and_past_addresses
-from members.privacy.table_types import DownloadTable, PersonalDataTable, user_email_addresses
-from news.calls.privacy import describe_erasure, erase_answers, erase_earlier_texts, has_earlier_texts_q
+from members.privacy.table_types import DownloadTable, PersonalDataTable
+from news.calls.privacy import describe_erased_texts, describe_erasure, erase_answers, erase_texts, erase_texts_of
 from news.events import privacy
 from news.events.registering import anonymise_registrations
-from news.models import CallAnswer, Post, Registration
+from news.models import CallAnswer, Post, Registration, TextWriter
 from news.models.answer import IS_REFUSAL, TO_CALL, TO_SURVEY
+from news.models.questions import questions_with_text
 from news.respondents import Respondent
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
     cutoff = timezone.now() - retention
     is_old = Q(post__answer_by__lt=cutoff.date()) | (IS_REFUSAL & Q(post__ends_at__lt=cutoff))
     is_old |= TO_CALL & Q(post__is_call=False, changed_at__lt=cutoff)
-    return CallAnswer.objects.filter(is_old, ~Q(email="", text="", earlier_texts={}) | Q(HAS_WRITTEN_REPLY))
+    return CallAnswer.objects.filter(is_old, ~Q(email="", text="") | Q(HAS_WRITTEN_REPLY))
 
 
 def _count_old_responses(retention: timedelta) -> int:
@@ -57,6 +58,7 @@ def _count_old_responses(retention: timedelta) -> int:
     return old_registrations(retention).count() + old_answers(retention).count()
 
 
+@transaction.atomic
 def erase_old_responses(retention: timedelta) -> int:
     """Erase the personal data in registrations and answers older than `retention`, and return how many there were.
 
@@ -66,9 +68,10 @@ def erase_old_responses(retention: timedelta) -> int:
     Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     anonymise_emails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
-    # Every text then counts as the last writer's, and goes with that name.
-    old_answers(retention).update(earlier_texts={})
-    return anonymise_registrations(old_registrations(retention)) + erase_answers(old_answers(retention))
+    count = anonymise_registrations(old_registrations(retention)) + erase_answers(old_answers(retention))
+    for answer in old_answers(retention).select_for_update(of=["self"]):
+        erase_texts(answer, questions_with_text(answer.replies))
+    return count
 
 
 def erase_responses_of_address(address: str) -> int:
@@ -80,7 +83,7 @@ def erase_responses_of_address(address: str) -> int:
     person = Respondent(address.lower())
     registrations = privacy.erase_own_registrations(Q(email=person.email), person.known_name())
     answers = erase_answers(CallAnswer.objects.filter(email=person.email))
-    return registrations + answers + erase_earlier_texts([person.email])
+    return registrations + answers + erase_texts_of(TextWriter.objects.filter(email=person.email))
 
 
 def _answers_table(key: str, title: StrOrPromise, fields: str, kind: Q) -> PersonalDataTable:
@@ -100,14 +103,8 @@ def _answers_table(key: str, title: StrOrPromise, fields: str, kind: Q) -> Perso
     )
 
 
-def _erase_survey_answers(user: User) -> None:
-    erase_answers(CallAnswer.objects.filter(TO_SURVEY, privacy.erased_with_user_q(user)))
-    erase_earlier_texts(current_and_past_addresses(user))
-
-
-def _describe_erasure_in_surveys(user: User) -> list[str]:
-    theirs = privacy.erased_with_user_q(user) | has_earlier_texts_q(current_and_past_addresses(user))
-    return describe_erasure(CallAnswer.objects.filter(TO_SURVEY, theirs))
+def _writers_erased_with(user: User) -> QuerySet[TextWriter]:
+    return TextWriter.objects.alias(member=F("answer__member")).filter(privacy.erased_with_user_q(user))
 
 
 TABLES = [
@@ -127,15 +124,21 @@ TABLES = [
         kind=TO_CALL,
     ),
     # With only one column of the post, the PDF would label its title “Partner search”.
-    PersonalDataTable(
+    _answers_table(
         key="survey_answers",
-        model="news.CallAnswer",
         title=_("Your answers to surveys"),
-        # The replies and the last writer may be a colleague's. The replies are in the member's download.
-        fields="changed_at post__title_lt post__answer_by member__name",
-        of=lambda user: TO_SURVEY & (privacy.made_by_user_q(user) | has_earlier_texts_q(user_email_addresses(user))),
-        erase=_erase_survey_answers,
-        effects=_describe_erasure_in_surveys,
+        # Colleagues may have changed the replies since, so those are in the member's download.
+        fields="changed_at post__title_lt post__answer_by member__name name email",
+        kind=TO_SURVEY,
+    ),
+    PersonalDataTable(
+        key="survey_texts",
+        model="news.TextWriter",
+        title=_("Questions of surveys for which you wrote a text"),
+        fields="answer__post__title_lt answer__post__answer_by question name email",
+        of=privacy.made_by_user_q,
+        erase=lambda user: erase_texts_of(_writers_erased_with(user)),
+        effects=lambda user: describe_erased_texts(_writers_erased_with(user)),
     ),
     _answers_table(
         key="refusals",

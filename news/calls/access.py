@@ -4,7 +4,7 @@ from django.utils.translation import ngettext
 
 from members.people.access import AccessLoss
 from news.calls.closing import close_call
-from news.models import CallAnswer, Post, PostQuerySet
+from news.models import CallAnswer, Post, PostQuerySet, TextWriter
 
 
 def describe_calls_to_close(loss: AccessLoss) -> list[str]:
@@ -36,3 +36,4 @@ def move_answers_of_corrected_contact(loss: AccessLoss) -> None:
     """Put a contact person's corrected email address into the answers that they gave for the member."""
     if loss.new_address:
         CallAnswer.objects.filter(member=loss.member, email__in=loss.addresses).update(email=loss.new_address)
+        TextWriter.objects.filter(answer__member=loss.member, email__in=loss.addresses).update(email=loss.new_address)

@@ -1,7 +1,7 @@
 """Saves and withdraws the answers of members."""
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.shortcuts import get_object_or_404
 from django.utils import timezone
 
@@ -9,8 +9,8 @@ from cluster_portal.base.database import lock_for_share
 from members.models import Member, User
 from members.people.represented import members_represented_by
 from news.calls import forwarding
-from news.models import CallAnswer, Post
-from news.models.questions import Replies
+from news.models import CallAnswer, Post, TextWriter
+from news.models.questions import Replies, questions_with_text
 from news.respondents import Respondent
 
 
@@ -59,8 +59,9 @@ def save_answer(
         answer.is_shared = post.shares_answers
     if stored:
         answer.pk = stored.pk
-        answer.earlier_texts = _find_earlier_texts(stored, answer)
     answer.save()
+    if post.is_survey:
+        _record_writers(answer, stored.replies if stored else {})
     if author:
         is_same = stored and stored.is_for_author and (stored.text, stored.email) == (answer.text, answer.email)
         forwarding.email_answer_to_call_author(answer, author, has_changed=not is_same)
@@ -69,16 +70,16 @@ def save_answer(
     return answer
 
 
-def _find_earlier_texts(stored: CallAnswer, new: CallAnswer) -> dict[str, list[str]]:
-    """Return `earlier_texts`. A text stays its writer's until a colleague changes it, and the desk only corrects it."""
-    earlier: dict[str, list[str]] = {}
-    for label, reply in stored.replies.items():
-        if not isinstance(reply, str) or label not in new.replies:
-            continue
-        writer = stored.writer_of(label)
-        if writer != new.email and (new.replies[label] == reply or not new.email):
-            earlier.setdefault(writer, []).append(label)
-    return earlier
+def _record_writers(answer: CallAnswer, before: Replies) -> None:
+    """Make the answer's sender the writer of each new or changed text. A correction at the desk changes no writer."""
+    texts = questions_with_text(answer.replies)
+    written = [label for label in texts if answer.email and answer.replies[label] != before.get(label)]
+    if before:
+        answer.writers.filter(Q(question__in=written) | ~Q(question__in=texts)).delete()
+    TextWriter.objects.bulk_create(
+        TextWriter(answer=answer, question=label, name=answer.name, email=answer.email, account=answer.account)
+        for label in written
+    )
 
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:

@@ -2,7 +2,7 @@
 
 from django.db.models import Model
 
-from news.models.answer import CallAnswer, CallPartner
+from news.models.answer import CallAnswer, CallPartner, TextWriter
 from news.models.document import Document
 from news.models.post import Picture, Post
 from news.models.post_queries import TEXTS, PostQuerySet
@@ -22,4 +22,5 @@ __all__ = [
     "PostQuerySet",
     "Proposal",
     "Registration",
+    "TextWriter",
 ]

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
 from members.models import Member, User
-from news.models.questions import RepliesField
+from news.models.questions import LABEL_LENGTH, RepliesField
 
 ANSWER_LENGTH = 500
 # The three meanings of a row. In earlier versions, a call could become news and keep its answers.
@@ -40,8 +40,6 @@ class CallAnswer(models.Model):
     account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     text = LongTextField(_("answer"), blank=True)
     replies = RepliesField(_("answers"), default=dict, db_default={}, blank=True)
-    # The questions whose texts were written by somebody else than the last writer, by that person's address.
-    earlier_texts = models.JSONField(default=dict, db_default={}, editable=False)
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
     # Whether the writer was told that the person who proposed the call gets the answer. Only then does that happen.
@@ -65,9 +63,21 @@ class CallAnswer(models.Model):
         """Return the label of the emails that bring this answer to the call's author, such as "answer:12"."""
         return f"answer:{self.pk}"
 
-    def writer_of(self, label: str) -> str:
-        """Return the address of whoever wrote the text for this question. It is empty for the coordinator."""
-        return next((address for address, labels in self.earlier_texts.items() if label in labels), self.email)
+
+class TextWriter(models.Model):
+    """The person who wrote one text of a survey's answer, and with whom that text is erased.
+
+    Colleagues share the answer, so its texts can have several writers. A text that the coordinator entered has none.
+    """
+
+    answer = models.ForeignKey(CallAnswer, models.CASCADE, related_name="writers")
+    question = LineField(_("question"), max_length=LABEL_LENGTH)
+    name = LineField(_("first and last name"), max_length=320, blank=True)
+    email = AddressField(_("email address"))  # Stored in lower case.
+    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
+
+    def __str__(self) -> str:
+        return self.question
 
 
 class CallPartner(models.Model):

@@ -14,8 +14,14 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import PlainInMigrations, lines
 
+LABEL_LENGTH = 300
+
 # A text or the chosen choices, by the question. A question that was left open has no entry.
 type Replies = dict[str, str | list[str]]
+
+
+def questions_with_text(replies: Replies) -> list[str]:
+    return [label for label, reply in replies.items() if isinstance(reply, str)]
 
 
 def _join_choices(choices: list[str]) -> str:

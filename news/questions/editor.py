@@ -12,12 +12,11 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line, lines
 from news.models import Post
-from news.models.questions import Question, StoredQuestion
+from news.models.questions import LABEL_LENGTH, Question, StoredQuestion
 from news.questions.results import count_replies
 
 QUESTIONS_MAX = 15
 CHOICES_MAX = 30
-LABEL_LENGTH = 300
 CHOICES_LENGTH = 3000
 WORDS = ("label_lt", "options_lt", "label_en", "options_en")
 # A list that is pasted from a document brings its bullets.

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from django.db.models import F, Func, JSONField, Value
 
-from news.models import CallAnswer, Post, Registration
+from news.models import CallAnswer, Post, Registration, TextWriter
 from news.models.questions import Question
 
 # A person's replies at an event, or a member's in a survey.
@@ -65,3 +65,4 @@ def delete_replies(post: Post, label: str) -> None:
     others = Func(F("replies"), Value(label), function="jsonb_delete", output_field=JSONField())
     for rows in (post.registrations, post.answers):
         rows.filter(replies__has_key=label).update(replies=others)
+    TextWriter.objects.filter(answer__post=post, question=label).delete()

@@ -88,7 +88,9 @@ def handle_survey_form(
     The query parameter `member` opens the form of a member that has answered.
     """
     is_sent = request.method == "POST"
-    data = request.POST if is_sent else waiting or QueryDict()
+    data = request.POST
+    if waiting and not is_sent and request.GET.get("member") in (None, waiting.get("member")):
+        data = waiting
     account = person.logged_in_account(request.user)
     member_pk = parse_pk(Member, (data or request.GET).get("member", ""))
     if is_sent:

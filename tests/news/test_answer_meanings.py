@@ -8,14 +8,17 @@ from django.utils import timezone
 from members.desk.involvement import ACTIVITIES, took_part_in_year_q
 from members.desk.merging import merge_members
 from members.models import Member, User
+from members.people.access import clean_up_replaced_contact
 from members.privacy.download import read_tables, translated_column_label
 from members.privacy.erasure import anonymise, describe_erasure_effects
 from news import privacy
 from news.calls.answers import save_answer
 from news.calls.merging import describe_dropped_answers
-from news.models import CallAnswer
+from news.models import CallAnswer, TextWriter
+from news.questions.results import delete_replies
 from news.respondents import Respondent
 from tests.support import factories
+from tests.support.news.access import move_account
 from tests.support.news.questions import DIET, ROOM
 
 pytestmark = pytest.mark.django_db
@@ -58,7 +61,7 @@ def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
     user = User.objects.get(email=ALFA.email)
     user.representations.update(role="editor")
     preview = " ".join(describe_erasure_effects(user))
-    assert "kitų žmonių tekstai išlieka" in preview
+    assert "Kitų žmonių tekstai išlieka" in preview
     assert "negali dalyvauti" in preview
     assert "partnerių" not in preview
     anonymise(user, coordinator)
@@ -80,7 +83,7 @@ def test_each_text_is_erased_with_its_own_writer(survey, members, last, erased, 
     save_answer(survey, members["Alfa"], "", person, replies=entered | {"Kur?": "Kaune"} | choices)
     assert privacy.erase_responses_of_address(f"{erased}@example.org")
     assert survey.answers.get().replies == remaining | choices
-    assert f"{erased}@" not in str(survey.answers.values().get())
+    assert not TextWriter.objects.filter(email__startswith=erased).exists()
 
 
 @pytest.mark.parametrize(("text", "remaining"), [("Žuvies", CHOICES), ("Sojos", {DIET.label_lt: "Sojos", **CHOICES})])
@@ -90,9 +93,37 @@ def test_a_text_is_a_users_own_until_a_colleague_rewrites_it(survey, members, co
     save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES | {DIET.label_lt: text})
     is_own = text == "Žuvies"
     assert (survey.title in " ".join(describe_erasure_effects(user))) == is_own
-    assert ("survey_answers" in row_counts(privacy.TABLES, user)) == is_own
+    assert ("survey_texts" in row_counts(privacy.TABLES, user)) == is_own
     anonymise(user, coordinator)
     assert survey.answers.values_list("email", "replies").get() == ("kolega@example.org", remaining)
+
+
+def test_a_text_follows_its_writer_to_a_new_address(survey, members, coordinator):
+    user = User.objects.get(email=ALFA.email)
+    user.representations.update(role="editor")
+    save_answer(survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES)
+    move_account("alfa", "nauja")
+    user.account_changes.all().delete()
+    anonymise(factories.person(ALFA.email), coordinator)
+    assert survey.answers.get().replies == REPLIES
+    anonymise(user, coordinator)
+    assert survey.answers.get().replies == CHOICES
+
+
+def test_a_text_follows_a_contact_persons_corrected_address():
+    survey = factories.survey()
+    member = factories.member(contact_name="Ona Onaitė", contact_email="nauja@example.org")
+    save_answer(survey, member, "", Respondent("sena@example.org"), replies=REPLIES)
+    save_answer(survey, member, "", replies=REPLIES)
+    clean_up_replaced_contact(member, "sena@example.org", "Ona Onaitė")
+    privacy.erase_responses_of_address("nauja@example.org")
+    assert survey.answers.get().replies == CHOICES
+
+
+def test_a_removed_question_takes_its_writers_along(survey):
+    assert TextWriter.objects.exists()
+    delete_replies(survey, DIET.label_lt)
+    assert not TextWriter.objects.exists()
 
 
 def test_a_member_whose_whole_answer_is_erased_is_silent_again(survey, members):
@@ -112,13 +143,13 @@ def test_the_retention_period_begins_at_the_end_and_covers_entered_texts(survey,
     assert [answer.post.slug for answer in privacy.old_answers(month)] == ["closed", "past"]
     privacy.erase_old_responses(month)
     assert closed.answers.get().replies == CHOICES
-    assert "beta@" not in str(closed.answers.values().get())
+    assert not closed.answers.get().writers.exists()
     assert not privacy.old_answers(month).exists()
 
 
 def test_the_downloads_keep_them_apart_and_a_colleagues_change_is_not_the_persons(survey, members):
     user = User.objects.get(email=ALFA.email)
-    assert row_counts(privacy.TABLES, user) == {"survey_answers": 1, "refusals": 1}
+    assert row_counts(privacy.TABLES, user) == {"survey_answers": 1, "survey_texts": 1, "refusals": 1}
     assert row_counts(privacy.OF_MEMBER, members["Alfa"]) == {"survey_answers": 1, "refusals": 1}
     for table in privacy.TABLES + privacy.OF_MEMBER:
         if table.key in ("survey_answers", "refusals"):

@@ -128,7 +128,7 @@ def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(clie
     register(event, "ona")
     page = own_page(client, event, name="Jonas")
     assert re.search(r"(?s)<details id=.colleague. open>.*Jonas</textarea>", markup(client.get(page)))
-    assert "<details open>" not in markup(client.post(page, {"names": "Jonas Jonaitis"}, follow=True))
+    assert '<details id="colleague" open>' not in markup(client.post(page, {"names": "Jonas Jonaitis"}, follow=True))
     assert list(statuses(event)) == ["Ona", "Jonas Jonaitis"]
 
 

@@ -124,6 +124,10 @@ def test_what_was_typed_returns_after_logging_in_again(survey, members, client):
     assert QUOTED in page.text
     assert "dar neišsaugota" in page.text
     assert not replies(survey)
+    represent(members["Beta"], "alfa")
+    save_answer(survey, members["Beta"], "", replies=SAVED)
+    changing = client.get(form_url(survey), {"member": members["Beta"].pk})
+    assert [form.is_shown for form in changing.context["survey_forms"]] == [True, True]
 
 
 def test_it_waits_on_the_start_page_until_answered_and_stays_reachable_until_closed(group):

@@ -21,7 +21,7 @@ STAYING = {
         SearchWord StatementPeriod TagCoverage Transfer UnansweredEntry Upload User User_groups User_user_permissions
         VoterNotice YearlyConfirmation YearlyFigures""",
     "mfa": "Authenticator",
-    "news": "CallAnswer Proposal Registration",
+    "news": "CallAnswer Proposal Registration TextWriter",
     "operations": "Backup Heartbeat OffsiteCopy RetentionRun Seal",
     "pghistory": "Context Events",
     "sessions": "Session",
