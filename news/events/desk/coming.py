@@ -23,16 +23,18 @@ def coming_context(post: Post) -> dict[str, object]:
     members = list(post.invited_members())
     if not members:
         return {}
-    listed = set(post.registrations.listed().values_list("member", "status"))
+    states = set(post.registrations.values_list("member", "status"))
     declined = set(post.kind.responded_member_ids())
-    coming, waiting, refusing, silent = [], [], [], []
+    coming, waiting, refusing, cancelled, silent = [], [], [], [], []
     for member in members:
-        if (member.pk, Registration.State.COMING) in listed:
+        if (member.pk, Registration.State.COMING) in states:
             coming.append(member)
-        elif (member.pk, Registration.State.WAITING) in listed:
+        elif (member.pk, Registration.State.WAITING) in states:
             waiting.append(member)
         elif member.pk in declined:
             refusing.append(member)
+        elif (member.pk, Registration.State.CANCELLED) in states:
+            cancelled.append(member)
         else:
             silent.append(member)
 
@@ -44,6 +46,7 @@ def coming_context(post: Post) -> dict[str, object]:
     for group, message in (
         (waiting, ngettext("%(count)d is waiting for a place", "%(count)d are waiting for a place", len(waiting))),
         (refusing, gettext("%(count)d cannot")),
+        (cancelled, ngettext("%(count)d has cancelled", "%(count)d have cancelled", len(cancelled))),
         (silent, ngettext("%(count)d has not answered", "%(count)d have not answered", len(silent))),
     ):
         if group:
@@ -52,12 +55,13 @@ def coming_context(post: Post) -> dict[str, object]:
         gettext("Coming"): coming,
         gettext("Waiting for a place"): waiting,
         gettext("Cannot come"): refusing,
+        gettext("Have cancelled"): cancelled,
         gettext("No answer yet"): silent,
     }
     return {
         "who_is_coming": ", ".join(parts),
         "stands": stands,
-        "has_silent": bool(silent),
+        "takes_refusals": bool(silent or cancelled),
         "has_refusals": bool(refusing),
     }
 

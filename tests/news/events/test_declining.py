@@ -48,7 +48,9 @@ def test_a_member_declines_from_its_link_and_a_registration_overrules_that(desk,
     [row] = register(meeting, "beta")
     assert count(desk, meeting) == "Dalyvaus 2 iš 3 narių, 1 neatsakė"
     registering.cancel(meeting, row.pk)
-    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 2 neatsakė"
+    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 1 atšaukė registraciją, 1 neatsakė"
+    open_link(meeting, "beta", {"decline": members["Beta"].pk})
+    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 1 negali, 1 neatsakė"
 
 
 def test_the_emailed_refusal_opens_on_its_own_button_and_saves_nothing_by_itself(client, meeting):
@@ -65,7 +67,7 @@ def test_a_member_is_coming_only_while_one_of_its_people_has_a_place(desk, membe
     registering.cancel(meeting, first.pk)
     assert count(desk, meeting) == "Dalyvaus 2 iš 3 narių, 1 neatsakė"
     registering.cancel(meeting, second.pk)
-    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 2 neatsakė"
+    assert count(desk, meeting) == "Dalyvaus 1 iš 3 narių, 1 atšaukė registraciją, 1 neatsakė"
 
 
 def test_nobody_declines_for_another_member_over_a_colleague_or_too_late(meeting, members):
