@@ -18,6 +18,7 @@ from members.privacy.table_types import user_email_addresses
 from news.events import registering
 from news.events.namesakes import is_same_name, registrations_matching_name
 from news.models import Post, Registration
+from news.models.registration import RegistrationQuerySet
 
 REGISTRATIONS_RULE = "registrations"
 REPLIES_RULE = "event-answers"
@@ -64,7 +65,8 @@ def describe_erasure_of_user(user: User) -> list[str]:
     made_by = erased_with_user_q(user)
     colleagues = colleague_registrations_by_event(made_by, user.get_full_name())
     sentences = [describe_remaining_colleagues(post, rows) for post, rows in colleagues.items()]
-    if Registration.objects.active().filter(made_by, post__starts_at__gt=timezone.now()).exists():
+    theirs = Registration.objects.filter(made_by) | _registrations_in_name_of(user)
+    if theirs.active().filter(post__starts_at__gt=timezone.now()).exists():
         sentences.append(_("This person’s own registrations for upcoming events are cancelled."))
     return sentences
 
@@ -93,22 +95,26 @@ def erase_own_registrations(made_by: Q, name: str) -> int:
 
 
 def erase_registrations_of_user(user: User) -> None:
-    """Erase the user's own registrations, and those that a colleague or the coordinator made in their name.
+    erase_own_registrations(erased_with_user_q(user), user.get_full_name())
+    registering.anonymise_registrations(_registrations_in_name_of(user))
 
-    To spare namesakes, the latter must be for a member that the user has represented, and in which no other
-    representative has that name.
+
+def _registrations_in_name_of(user: User) -> RegistrationQuerySet:
+    """Return the registrations in the user's name, which a colleague or the coordinator may have made.
+
+    To spare namesakes, they must be for a member that the user has represented, and in which no other representative
+    has that name.
     """
     name = user.get_full_name()
-    erase_own_registrations(erased_with_user_q(user), name)
     # A single name could also be another person's.
     if " " not in name:
-        return
+        return Registration.objects.none()
     represented = apps.get_model("members.RepresentativeEvent").objects.filter(user=user).values("member")
     rows = Registration.objects.filter(Q(member__in=represented) | Q(member__merged__in=represented))
     others = Representative.objects.filter(member__in=rows.values("member")).exclude(user=user).select_related("user")
     with_namesake = [role.member_id for role in others if is_same_name(role.user.get_full_name(), name)]
     pks = [row.pk for row in rows.exclude(member__in=with_namesake) if is_same_name(row.name, name)]
-    registering.anonymise_registrations(Registration.objects.filter(pk__in=pks))
+    return Registration.objects.filter(pk__in=pks)
 
 
 def last_day_of_replies(event: Post) -> date:

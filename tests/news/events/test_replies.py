@@ -18,7 +18,7 @@ from members.privacy.download import read_tables, tables_as_dict
 from news import privacy
 from news.events import registering
 from news.events.desk.copying import build_rescheduled_copy
-from news.events.privacy import REPLIES_RULE, last_day_of_replies
+from news.events.privacy import REPLIES_RULE, describe_erasure_of_user, last_day_of_replies
 from news.models import Post, Registration
 from news.models.questions import Replies
 from news.respondents import Respondent
@@ -92,6 +92,13 @@ def test_a_representatives_registration_needs_no_search_for_removed_people(event
     with CaptureQueriesContext(connection) as queries:
         answered(event, "ona", "Jonas Jonaitis")
     assert not [query for query in queries if "members_representativeevent" in query["sql"]]
+
+
+def test_an_erasure_announces_that_it_cancels_the_place_that_a_colleague_took(event):
+    member = factories.member()
+    user = represent(member)
+    event.registrations.create(name="Ona Onaitė", member=member, email="jonas@example.org", status="coming")
+    assert describe_erasure_of_user(user) == ["Šio žmogaus registracijos į būsimus renginius atšaukiamos."]
 
 
 def test_answers_change_without_an_email_until_the_event_begins(client, event, ona, clock):
