@@ -66,7 +66,7 @@ def test_a_missing_reply_or_an_unseen_answer_refuses_the_form_and_keeps_it(surve
     save_answer(survey, members["Alfa"], "", replies={ROOM.label_lt: ["Vienvietis"]})
     refused = answer(survey, "alfa", seen=seen, **TYPED)
     assert QUOTED in refused.text
-    assert "Jūsų organizacijos atsakymas gautas." in refused.text
+    assert refused.text.index("error-summary") < refused.text.index("Jūsų organizacijos atsakymas gautas.")
     assert replies(survey) == {"Alfa": {ROOM.label_lt: ["Vienvietis"]}}
 
 
