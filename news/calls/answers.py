@@ -71,11 +71,16 @@ def save_answer(
 
 
 def _record_writers(answer: CallAnswer, before: Replies) -> None:
-    """Make the answer's sender the writer of each new or changed text. A correction at the desk changes no writer."""
+    """Make the sender a writer of each new or changed text. A correction at the desk changes no writer.
+
+    Whoever only adds to a text joins its writers. Any other change replaces them.
+    """
     texts = questions_with_text(answer.replies)
     written = [label for label in texts if answer.email and answer.replies[label] != before.get(label)]
     if before:
-        answer.writers.filter(Q(question__in=written) | ~Q(question__in=texts)).delete()
+        rewritten = [label for label in written if str(before.get(label, "")) not in answer.replies[label]]
+        is_outdated = ~Q(question__in=texts) | Q(question__in=rewritten) | Q(question__in=written, email=answer.email)
+        answer.writers.filter(is_outdated).delete()
     TextWriter.objects.bulk_create(
         TextWriter(answer=answer, question=label, name=answer.name, email=answer.email, account=answer.account)
         for label in written

@@ -68,5 +68,7 @@ def describe_erasure(answers: QuerySet[CallAnswer]) -> list[str]:
 
 
 def describe_erased_texts(writers: QuerySet[TextWriter]) -> list[str]:
-    message = _("The texts that this person wrote in the survey “%(title)s” are erased. Other people’s texts stay.")
+    message = _(
+        "In the survey “%(title)s”, each text that this person wrote or added to is erased whole. Other texts stay."
+    )
     return [message % {"title": post.title} for post in Post.objects.filter(pk__in=writers.values("answer__post"))]

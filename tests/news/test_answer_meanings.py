@@ -61,7 +61,7 @@ def test_an_erasure_keeps_the_choices_and_the_refusal(survey, coordinator):
     user = User.objects.get(email=ALFA.email)
     user.representations.update(role="editor")
     preview = " ".join(describe_erasure_effects(user))
-    assert "Kitų žmonių tekstai išlieka" in preview
+    assert "Kiti tekstai išlieka" in preview
     assert "negali dalyvauti" in preview
     assert "partnerių" not in preview
     anonymise(user, coordinator)
@@ -96,6 +96,17 @@ def test_a_text_is_a_users_own_until_a_colleague_rewrites_it(survey, members, co
     assert ("survey_texts" in row_counts(privacy.TABLES, user)) == is_own
     anonymise(user, coordinator)
     assert survey.answers.values_list("email", "replies").get() == ("kolega@example.org", remaining)
+
+
+@pytest.mark.parametrize("erased", ["alfa", "kolega"])
+def test_a_text_to_which_a_colleague_has_added_goes_with_either(survey, members, erased):
+    for text in ("Žuvies ir sojos", "Žuvies ir sojos."):
+        save_answer(
+            survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES | {DIET.label_lt: text}
+        )
+    assert TextWriter.objects.count() == 2
+    privacy.erase_responses_of_address(f"{erased}@example.org")
+    assert (survey.answers.get().replies, TextWriter.objects.count()) == (CHOICES, 0)
 
 
 def test_a_text_follows_its_writer_to_a_new_address(survey, members, coordinator):
