@@ -88,7 +88,7 @@ def handle_survey_form(
     The query parameter `member` opens the form of a member that has answered.
     """
     is_sent = request.method == "POST"
-    data = request.POST
+    data: QueryDict = request.POST
     if waiting and not is_sent and request.GET.get("member") in (None, waiting.get("member")):
         data = waiting
     account = person.logged_in_account(request.user)
