@@ -2,10 +2,13 @@
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
+from django.db.models.signals import pre_delete
+from django.dispatch import receiver
 from django.shortcuts import get_object_or_404
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_for_share
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
 from members.people.represented import members_represented_by
 from news.calls import forwarding
@@ -61,7 +64,7 @@ def save_answer(
         answer.pk = stored.pk
     answer.save()
     if post.is_survey:
-        _record_writers(answer, stored.replies if stored else {})
+        record_writers(answer, stored.replies if stored else {})
     if author:
         is_same = stored and stored.is_for_author and (stored.text, stored.email) == (answer.text, answer.email)
         forwarding.email_answer_to_call_author(answer, author, has_changed=not is_same)
@@ -70,21 +73,32 @@ def save_answer(
     return answer
 
 
-def _record_writers(answer: CallAnswer, before: Replies) -> None:
+def record_writers(answer: CallAnswer, before: Replies) -> None:
     """Make the sender a writer of each new or changed text. A correction at the desk changes no writer.
 
-    Whoever only adds to a text joins its writers. Any other change replaces them.
+    The earlier writers of a changed text stay, unless none of its words does.
     """
     texts = questions_with_text(answer.replies)
     written = [label for label in texts if answer.email and answer.replies[label] != before.get(label)]
+    sender = {"email": answer.email, "account": answer.account}
+    known = set()
     if before:
-        rewritten = [label for label in written if str(before.get(label, "")) not in answer.replies[label]]
-        is_outdated = ~Q(question__in=texts) | Q(question__in=rewritten) | Q(question__in=written, email=answer.email)
-        answer.writers.filter(is_outdated).delete()
+        replaced = [label for label in written if _words_in(before, label).isdisjoint(_words_in(answer.replies, label))]
+        answer.writers.filter(~Q(question__in=texts) | Q(question__in=replaced)).delete()
+        known = set(answer.writers.filter(**sender).values_list("question", flat=True))
     TextWriter.objects.bulk_create(
-        TextWriter(answer=answer, question=label, name=answer.name, email=answer.email, account=answer.account)
-        for label in written
+        TextWriter(answer=answer, question=label, name=answer.name, **sender) for label in written if label not in known
     )
+
+
+def _words_in(replies: Replies, label: str) -> set[str]:
+    return set(unaccented_lower_words(str(replies.get(label, ""))))
+
+
+@receiver(pre_delete, sender=CallAnswer)
+def _lock_before_writers(instance: CallAnswer, **kwargs: object) -> None:
+    """Django deletes an answer's writers first. An erasure locks the answer first, so the two could deadlock."""
+    CallAnswer.objects.select_for_update().filter(pk=instance.pk).exists()
 
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:

@@ -58,7 +58,7 @@ def describe_erasure(answers: QuerySet[CallAnswer]) -> list[str]:
                 " The member can answer again."
             )
         elif answer.post.is_survey:
-            message = _("The choices of “%(member)s” in the survey “%(title)s” stay, but not who sent them.")
+            message = _("This person’s name is erased from the answer of “%(member)s” to the survey “%(title)s”.")
         elif answer.post.is_event:
             message = _("It stays on record that “%(member)s” cannot come to “%(title)s”, but not who said so.")
         else:
@@ -69,6 +69,6 @@ def describe_erasure(answers: QuerySet[CallAnswer]) -> list[str]:
 
 def describe_erased_texts(writers: QuerySet[TextWriter]) -> list[str]:
     message = _(
-        "In the survey “%(title)s”, each text that this person wrote or added to is erased whole. Other texts stay."
+        "In the survey “%(title)s”, each text that this person wrote or changed is erased whole. Other texts stay."
     )
     return [message % {"title": post.title} for post in Post.objects.filter(pk__in=writers.values("answer__post"))]

@@ -65,7 +65,7 @@ class CallAnswer(models.Model):
 
 
 class TextWriter(models.Model):
-    """A person who wrote or added to one text of a survey's answer, and with whom that text is erased.
+    """A person who wrote or changed one text of a survey's answer, and with whom that text is erased.
 
     Colleagues share the answer, so its texts can have several writers. A text that the coordinator entered has none.
     """

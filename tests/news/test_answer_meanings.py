@@ -1,8 +1,11 @@
 """Tests that an answer to a survey and a refusal of an invitation are never taken for an answer to a call."""
 
+import re
 from datetime import timedelta
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from members.desk.involvement import ACTIVITIES, took_part_in_year_q
@@ -86,7 +89,9 @@ def test_each_text_is_erased_with_its_own_writer(survey, members, last, erased, 
     assert not TextWriter.objects.filter(email__startswith=erased).exists()
 
 
-@pytest.mark.parametrize(("text", "remaining"), [("Žuvies", CHOICES), ("Sojos", {DIET.label_lt: "Sojos", **CHOICES})])
+@pytest.mark.parametrize(
+    ("text", "remaining"), [("Žuvies", CHOICES), ("Žuvienės", {DIET.label_lt: "Žuvienės", **CHOICES})]
+)
 def test_a_text_is_a_users_own_until_a_colleague_rewrites_it(survey, members, coordinator, text, remaining):
     user = User.objects.get(email=ALFA.email)
     user.representations.update(role="editor")
@@ -100,13 +105,27 @@ def test_a_text_is_a_users_own_until_a_colleague_rewrites_it(survey, members, co
 
 @pytest.mark.parametrize("erased", ["alfa", "kolega"])
 def test_a_text_to_which_a_colleague_has_added_goes_with_either(survey, members, erased):
-    for text in ("Žuvies ir sojos", "Žuvies ir sojos."):
+    for text in ("Sojos ir žuvies.", "Sojos, žuvies ir pieno."):
         save_answer(
             survey, members["Alfa"], "", Respondent("kolega@example.org"), replies=REPLIES | {DIET.label_lt: text}
         )
     assert TextWriter.objects.count() == 2
     privacy.erase_responses_of_address(f"{erased}@example.org")
     assert (survey.answers.get().replies, TextWriter.objects.count()) == (CHOICES, 0)
+
+
+def test_two_people_of_one_mailbox_are_two_writers(survey, members):
+    user = User.objects.get(email=ALFA.email)
+    for text in ("Žuvies ir sojos", "Žuvies, sojos"):
+        save_answer(survey, members["Alfa"], "", ALFA, account=user, replies={DIET.label_lt: text})
+    assert list(TextWriter.objects.order_by("pk").values_list("account", flat=True)) == [None, user.pk]
+
+
+def test_a_deletion_locks_the_answer_before_its_writers_as_an_erasure_does(survey):
+    with CaptureQueriesContext(connection) as queries:
+        survey.delete()
+    first = next(query["sql"] for query in queries if re.search("FOR UPDATE|DELETE", query["sql"]))
+    assert re.search("FROM .news_callanswer.*FOR UPDATE", first)
 
 
 def test_a_text_follows_its_writer_to_a_new_address(survey, members, coordinator):
