@@ -88,6 +88,7 @@ SYNONYMS = {
         "meeting, training, calendar, registration, participants, attendees, guests, invitation"
     ),
     "admin:news_post_surveys": _("questionnaire, ask the members, training needs, pick a date"),
+    "admin:news_post_projects": _("joint work, EU funding, grant, programme"),
     "admin:news_post_changelist": _("publish an article, announcement, drafts, documents, files"),
     "admin:news_post_pages": _("edit the website, menu"),
     "admin:members_mailing_changelist": _("write or send a message to all members, mailing, newsletter"),

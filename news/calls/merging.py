@@ -36,5 +36,5 @@ def _surplus_answers(kept: Member, other: Member) -> list[CallAnswer]:
 
 
 def keep_one_partnership(kept: Member, other: Member) -> None:
-    """Before two members are merged, list only `kept` in the outcome of each call that lists both."""
+    """Before two members are merged, list only `kept` in each project that lists both."""
     other.partnerships.filter(post__in=kept.partnerships.values("post")).delete()

@@ -30,6 +30,8 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
         delete_proposals(Proposal.objects.filter(pk=requested_proposal_pk(request)))
     if form.save_files():
         post_admin.log_done(request, post, gettext_noop("Files were added or removed."))
+    if before and "project_members" in form.changed_data:
+        post_admin.log_done(request, post, gettext_noop("Members were added to the project or removed from it."))
     if "slug" in form.changed_data:
         _warn_of_reused_slug(request, post)
     if before:

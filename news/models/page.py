@@ -1,4 +1,4 @@
-"""The fields that a post has as a page of the website, such as "Projects" or "Contacts"."""
+"""The fields that a post has as a page of the website, such as "Services" or "Contacts"."""
 
 from django.db import models
 from django.db.models import CheckConstraint, Q

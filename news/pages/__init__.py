@@ -1,1 +1,1 @@
-"""The pages of the website that the coordinator writes, such as projects or contacts. They are a kind of post."""
+"""The pages of the website that the coordinator writes, such as services or contacts. They are a kind of post."""

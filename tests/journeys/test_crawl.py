@@ -63,6 +63,7 @@ def create_records() -> None:
         Member.objects.filter(pk=member.pk).update(name=f"{WORD}{number}")
     Prospect.objects.update(name=WORD * 2, met_at=WORD * 3, contact_name=WORD * 2)
     Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5, venue=WORD * 4)
+    Post.objects.projects().update(programme_lt=WORD * 3, outside_partners=WORD * 3)
     Registration.objects.update(name=WORD * 2, organisation=WORD * 3)
     at_training = Registration.objects.filter(post__slug="taupiosios-gamybos-mokymai")
     Registration.objects.filter(pk__in=at_training.values("pk")[:1]).update(email=f"info@{ADDRESS}")

@@ -48,6 +48,8 @@ def word(secret):
 FOR_MEMBERS = {
     "post title",
     "page title",
+    "project title",
+    "project partner",
     "document name",
     "document content",
     "listed name",
@@ -192,6 +194,9 @@ def create_portal():
     factories.call("buvusio", title_lt=word("post title"), members_only=True, member=former)
     linked = {"is_page": True, "linked_from": Post.LinkedFrom.FOOTER, "status": "published", "members_only": True}
     Post.objects.create(slug="tvarka", title_lt=word("page title"), body_lt="Tekstas", **linked)
+    hidden = {"title_lt": word("project title"), "outside_partners": word("project partner"), "members_only": True}
+    factories.project("vidinis", [alfa, gama], **hidden)
+    factories.project("viesas", [alfa])
 
     represent(factories.founder("Steigėjas"), "editor-of-founder")
     decided = [questions.closed(secret_question(staff, electorate)) for electorate in ("members", "founders")]

@@ -29,6 +29,7 @@ from cluster_portal.operations.checks import CHECKS, OF_DATABASE, background_wor
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.seals import broken_seal_times
 from members.accounts.second_factor import SecondFactorAdapter
+from members.desk.involvement import took_part_in_year_q
 from members.fees.statements.matching import match_entries
 from members.models import FeeClass, FeeSettings, Member, Tag, TagCoverage, TagGroup, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
@@ -116,6 +117,7 @@ PAGES_1_2_0 = {
         "/admin/figures/?year=2025": ["Atsakyta 2026-12-11"],
         "/admin/reports/year/?year=2026": ["<strong>dirbo kartu</strong>"],
         "/admin/news/post/12/": ["Du nariai laimėjo metų užsakymą lentynoms.", "Galime dažyti."],
+        "/admin/news/post/projects/": ["Bendras pasiūlymas baldų gamintojui"],
     },
 }
 PAGES_1_3_0 = {
@@ -332,6 +334,23 @@ def _expect_conversions(before: dict[str, list[dict]]) -> None:
             mail["roles"] = OutgoingMail.objects.get(pk=mail["id"]).roles
 
 
+def _expect_outcomes_as_projects(before: dict[str, list[dict]]) -> None:
+    """Check that each year has the projects and participants that the archive's outcomes gave it, and move those."""
+    outcomes = [post for post in before["news_post"] if post.get("outcome_on") and post["is_joint_project"]]
+    assert outcomes
+    expected: dict[int, list[set[int]]] = {year: [] for year in range(2020, 2028)}
+    for call in outcomes:
+        parts = [part for part in before["news_callpartner"] if part["post_id"] == call["id"]]
+        expected[int(call["outcome_on"][:4])].append({part["member_id"] for part in parts})
+        call["outcome_on"] = None
+        for part in parts:
+            part["post_id"] = Post.objects.projects().get(title_lt=call["title_lt"]).pk
+    for year, participants in expected.items():
+        assert [{one.pk for one in post.participants} for post in Post.objects.projects_in(year)] == participants
+        took_part = Member.objects.filter(took_part_in_year_q(year)).values_list("pk", flat=True)
+        assert set(took_part) >= set().union(*participants)
+
+
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
     """Check that the upgrade added the vocabulary without a trace in the members' history, and that it is searched."""
     assert Tag.objects.exclude(group=None).count() >= len(read_vocabulary(DEFAULT_FILE).terms)
@@ -483,6 +502,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _expect_fees_area(before["members_user"])
             emailed = "\n".join(content["text"] for content in before["mail_content"])
             _expect_conversions(before)
+            if "news_callpartner" in before:
+                _expect_outcomes_as_projects(before)
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
             _expect_group_of_vehicles(before)
             _expect_later_calendar_versions(before["news_post"], now["news_post"])

@@ -9,6 +9,7 @@ from cluster_portal.base.folders import ROOT
 from tests.journeys.hand import Hand
 
 CALL = {"lt": "Bendras stendas parodoje (pavyzdys)", "en": "A joint trade fair stand (example)"}
+PROJECT = {"lt": "Robotai mažoms serijoms", "en": "Robots for small batches"}
 SURVEY = {"lt": "Kokių mokymų reikia šiemet?", "en": "What training do you need this year?"}
 
 
@@ -69,6 +70,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
 
     coordinator.follow("Events", "Partner searches", CALL[language])
     yield "call", 790
+
+    coordinator.follow("Events", "Projects", PROJECT[language])
+    yield "project", 800
 
     coordinator.follow("Emails", "Write to members")
     page.fill("[name=subject_lt]", "Kviečiame į narių susirinkimą")

@@ -158,6 +158,20 @@ def survey(slug: str = "apklausa", **fields) -> Post:
     return Post.objects.create(slug=slug, is_survey=True, members_only=True, **{**usual, **fields})
 
 
+def project(slug: str = "robotai", members=(), **fields) -> Post:
+    """Create a published project of these members that began a month ago, and has no end."""
+    usual = {
+        "title_lt": slug.capitalize(),
+        "body_lt": "Tekstas",
+        "status": "published",
+        "published_at": timezone.now() - timedelta(hours=1),
+        "starts_on": timezone.localdate() - timedelta(days=30),
+    }
+    post = Post.objects.create(slug=slug, is_project=True, **{**usual, **fields})
+    post.project_members.set(members)
+    return post
+
+
 def document(post: Post, name: str = "Protokolas.pdf") -> Document:
     file = Document(post=post)
     file.keep(name, "application/pdf", ContentFile(b"%PDF-1.4 %%EOF"))

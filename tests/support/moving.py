@@ -55,8 +55,8 @@ def add_content() -> None:
     Post.objects.create(
         slug="istatai", title_lt="Įstatai", body_lt="Tekstas", status="published", is_page=True, linked_from="menu"
     )
-    call = factories.call(answer_by=timezone.localdate() - timedelta(days=1), offers=["raugo duona"])
-    call.partners.create(member=first)
+    factories.call(answer_by=timezone.localdate() - timedelta(days=1), offers=["raugo duona"])
+    factories.project(members=[first], budget=1000)
 
 
 def run_tasks_and_admit() -> Member:

@@ -140,6 +140,17 @@ def test_a_planned_post_that_comes_due_makes_another_generation(clock, members_o
     assert query_generation() != before
 
 
+@pytest.mark.parametrize("days", [5, 11])
+def test_a_project_makes_another_generation_when_it_starts_and_after_its_last_day(clock, days):
+    today = timezone.localdate()
+    factories.project(starts_on=today + timedelta(days=5), ends_on=today + timedelta(days=10))
+    midnight = timezone.make_aware(datetime.combine(today + timedelta(days=days), time()))
+    clock.set_to(midnight - timedelta(milliseconds=1))
+    before = query_generation()
+    clock.set_to(midnight)
+    assert query_generation() != before
+
+
 def test_an_event_makes_another_generation_when_registration_closes_when_it_starts_and_when_it_ends(clock):
     def at(moment):
         clock.set_to(moment)
@@ -297,6 +308,8 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
         "/itraukti/siena/",
         "/asmens-duomenys/",
         factories.event(places=5).get_absolute_url(),
+        factories.project(members=[member]).get_absolute_url(),
+        "/projektai/",
         "/renginiai/",
         "/renginiai/kalendorius.ics",
         "/api/v1/events",

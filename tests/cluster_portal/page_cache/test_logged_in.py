@@ -25,6 +25,7 @@ PUBLIC_PATHS = [
     "/nariai/alfa/",
     "/en/members/alfa/",
     "/renginiai/",
+    "/projektai/",
 ]
 CSRF_TOKEN = re.compile(r"\b[a-zA-Z0-9]{64}\b")
 
@@ -67,6 +68,8 @@ def alfa():
 
 def test_nobody_gets_a_part_that_was_cached_for_another_role_or_language(alfa, coordinator, settings):
     factories.call(members_only=True)
+    factories.project()
+    factories.project("paslaptis", [alfa], members_only=True)
     visitors = {
         "editor": editor_of(alfa),
         "other member": editor_of(Member.objects.get(name="Beta")),
@@ -113,6 +116,7 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
     """The statements that a second visit saves are those of the parts. Add any page with a new part to this test."""
     factories.event(places=5)
     factories.call()
+    factories.project(members=[alfa])
     Identity.objects.update(totals_year=2025)
     member = editor_of(alfa)
     question = questions.opened(coordinator)
@@ -125,6 +129,7 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
         "/nariams/",
         "/renginiai/",
         "/naujienos/a/",
+        "/projektai/",
         "/balsavimai/",
         question.get_absolute_url(),
     ]

@@ -19,9 +19,11 @@ from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
 from cluster_portal.reports.permissions import first_recorded_day
 from cluster_portal.reports.tables import summary_figure_rows
+from members.desk.merging import merge_members
 from members.figures.publishing import publish_totals
 from members.models import Fee, Member, MembershipStep, YearlyFigures
-from news.models import CallAnswer, CallPartner, Post, Registration
+from news.models import CallAnswer, Post, Registration
+from news.projects.reports import project_rows
 from tests.support import factories, pdf
 from tests.support.fees import factories as fees
 
@@ -55,9 +57,7 @@ def event(start: datetime, present=(), absent=(), **fields) -> Post:
 
 
 def project(day: date, partners) -> Post:
-    post = factories.call(f"paieska-{Post.objects.count()}", outcome="Laimėtas užsakymas.", outcome_on=day)
-    CallPartner.objects.bulk_create(CallPartner(post=post, member=member) for member in partners)
-    return post
+    return factories.project(f"projektas-{Post.objects.count()}", partners, starts_on=day, ends_on=day)
 
 
 def answer(year: int, given_by, **figures) -> None:
@@ -293,11 +293,36 @@ def test_a_member_took_part_if_it_came_answered_or_joined_a_project(year):
     came, answered, partner, absent, written_about, last_year = members(6, since=year - 3)
     event(noon(year, 2), [came, came], absent=[absent])
     event(noon(year - 1, 12), [last_year])
-    call = project(date(year, 1, 1), [partner, came])
+    project(date(year, 1, 1), [partner, came])
+    call = factories.call()
     CallAnswer.objects.create(post=call, member=answered, changed_at=noon(year, 1))
     CallAnswer.objects.create(post=call, member=absent, changed_at=noon(year, 1), is_withdrawn=True)
     Post.objects.create(slug="a", title_lt="A", member=written_about, status="published", published_at=noon(year, 1))
     assert sentences(year, "Members")[0].startswith("3 of 6 members (50%) took part")
+
+
+def test_a_project_of_three_years_is_in_those_three_reports_through_a_merge_and_a_departure(year, coordinator, desk):
+    alfa, duplicate, leaver = (factories.member(name, joined_on=date(year - 6, 1, 1)) for name in ("A", "B", "C"))
+    period = {"starts_on": date(year - 3, 12, 31), "ends_on": date(year - 1, 1, 1)}
+    factories.project(members=[alfa, duplicate, leaver], **period)
+    merge_members(alfa, duplicate, {}, coordinator)
+    leaving = {"day": date(year - 1, 3, 1), "reason": "Išeina"}
+    assert desk.post(f"/admin/members/member/{leaver.pk}/end/", leaving).status_code == 302
+
+    found = []
+    with translation.override("en"):
+        for reported in range(year - 4, year + 1):
+            figures = {row.label: row.values[0] for row in summary_figure_rows(reported)}
+            names = [row.values[1] for row in project_rows(reported)]
+            found.append((figures.get("Joint projects"), figures.get("Members that took part in something"), names))
+    assert found == [(None, None, []), (1, 2, ["A, C"]), (1, 2, ["A, C"]), (1, 1, ["A, C"]), (0, None, [])]
+
+
+def test_a_project_counts_once_it_is_published_and_has_begun_and_then_until_it_has_an_end(year):
+    factories.project("be-pabaigos", starts_on=date(year - 2, 1, 1), members_only=True)
+    factories.project("busimas", starts_on=date(year, 7, 1))
+    factories.project("juodrastis", status="draft")
+    assert [described.title for described in parts(year, "Joint projects of members", Prose)] == ["Be-pabaigos"]
 
 
 def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinator):
@@ -384,7 +409,7 @@ def test_a_firm_that_was_no_member_in_the_year_is_not_among_the_members_that_too
     figures = {row.label: row.values for row in summary_figure_rows(year - 1)}
     assert (figures["Participants in events"], figures["Members that took part in events"]) == ([4], [2])
     [described] = parts(year - 1, "Joint projects of members", Prose)
-    assert described.line == "Members that took part: Alfa, Beta"
+    assert described.line == f"Period: 1 March {year - 1} · Members that took part: Alfa, Beta"
 
 
 def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_reports(year):
@@ -418,7 +443,7 @@ def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):
     client.force_login(coordinator)
-    with django_assert_max_num_queries(59) as few:
+    with django_assert_max_num_queries(60) as few:
         client.get("/admin/reports/year/")
     expected = len(few)
     for days, member in enumerate(members(3, since=year)):

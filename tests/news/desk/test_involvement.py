@@ -5,8 +5,9 @@ from datetime import datetime, timedelta
 import pytest
 from django.utils import timezone
 
+from members.desk.involvement import last_activity_time_expression
 from members.models import Member
-from news.models import CallAnswer, CallPartner, Post, Proposal, Registration
+from news.models import CallAnswer, Post, Proposal, Registration
 from tests.support import factories
 from tests.support.desk_pages import overview_url
 
@@ -45,8 +46,7 @@ def post(member: Member, title: str, days_ago: int, status: str = "published", i
 
 
 def joint_project(member: Member, days_ago: int) -> None:
-    project = call("Projektas", outcome="Laimėta.", outcome_on=ago(days_ago).date())
-    CallPartner.objects.create(post=project, member=member)
+    factories.project(members=[member], starts_on=ago(900).date(), ends_on=ago(days_ago).date())
 
 
 @pytest.fixture
@@ -103,6 +103,17 @@ def test_only_those_who_work_on_news_get_links_to_posts_and_participants_names(c
     assert "Prisidėjo prie bendro projekto" in page
     assert ("/admin/news/" in page) is sees_all
     assert ("Ona, Tomas" in page) is sees_all
+
+
+def test_a_running_project_is_activity_of_today_but_not_before_it_starts_or_after_leaving(desk):
+    former = old_member("Buvęs")
+    Member.objects.update(status="former")
+    start = timezone.localdate(ago(900))
+    factories.project(members=[old_member("Dalyvauja"), former], starts_on=start)
+    factories.project("busimas", [old_member("Laukia")], starts_on=ago(-5).date())
+    times = Member.objects.values_list("name", last_activity_time_expression())
+    days = {name: time and timezone.localdate(time) for name, time in times}
+    assert days == {"Dalyvauja": timezone.localdate(), "Buvęs": start, "Laukia": None}
 
 
 def names(desk, **query) -> list[str]:

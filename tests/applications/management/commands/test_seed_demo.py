@@ -176,13 +176,13 @@ def test_the_home_page_keeps_what_the_cluster_has_chosen():
 
 
 @pytest.mark.parametrize("prefix", ["", "/en"])
-def test_the_menu_leads_to_a_project_with_its_funder_and_the_footer_to_contacts(client, prefix):
+def test_the_menu_leads_to_the_projects_and_the_footer_to_contacts(client, prefix):
     header, _main, rest = client.get(f"{prefix}/").text.partition("<main")
-    projects = f"{prefix}/p/pavyzdiniai-projektai/"
+    projects = f"{prefix}/projects/" if prefix else "/projektai/"
     contacts = f"{prefix}/p/pavyzdiniai-kontaktai/"
     assert projects in header
     assert contacts in rest.partition("<footer")[2]
-    assert 'class="text-logo"' in client.get(projects).text
+    assert client.get(projects).text.count('class="tile project"') == 2
     assert 'href="tel:+37060000120"' in client.get(contacts).text
 
 

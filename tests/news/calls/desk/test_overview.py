@@ -69,4 +69,4 @@ def test_more_answers_and_partners_need_no_more_queries(desk, members):
             page = overview(desk, call)
         counts.append(len(queries))
     assert counts == [counts[0]] * 3
-    assert texts(page, ".//*[@id='outcome']//dd") == ["2027 m. gegužės 4 d.", "Alfa, Beta, Gama"]
+    assert texts(page, ".//*[@id='outcome']//p") == ["Laimėjome", "Dalyvavę nariai: Alfa, Beta, Gama"]

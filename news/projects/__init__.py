@@ -1,0 +1,1 @@
+"""The joint projects of members. They are a kind of post."""
