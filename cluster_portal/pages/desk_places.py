@@ -95,6 +95,7 @@ SYNONYMS = {
     "admin:mail_outgoingmail_changelist": _("sent, failed, undelivered, outbox"),
     "admin:report-year": _("annual, statistics"),
     "admin:figures": _("annual turnover, revenue, exports, employees, members’ survey"),
+    "admin:report-funder": _("SME, size, activity code, EVRK, NACE, funding application, Excel"),
     "admin:report-catalogue": _("print a brochure, PDF"),
     "admin:log": _("history, audit, who changed"),
     "admin:colleagues": _("add staff, users, administrator, access, rights, permissions, roles"),

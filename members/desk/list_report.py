@@ -27,6 +27,7 @@ from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_today
 from cluster_portal.reports.permissions import first_recorded_day
 from cluster_portal.reports.tables import ReportRow
 from members.desk.reports import uncounted_members_on
+from members.figures.years import start_of_membership
 from members.models import Member, MemberEvent, MembershipStep
 
 Kind = MembershipStep.Kind
@@ -127,7 +128,7 @@ def _names_since(day: date) -> defaultdict[int, list[str]]:
 
 
 def _member_row(member: Member, day: date, names: list[str]) -> ReportRow:
-    joined_on = _start_of_membership(member, day)
+    joined_on = start_of_membership(member, day)
     remarks = []
     if _was_suspended(member, joined_on or date.min, day):
         remarks.append(_("Suspended on that day"))
@@ -136,12 +137,6 @@ def _member_row(member: Member, day: date, names: list[str]) -> ReportRow:
             remarks.append(_("Former name: %(name)s") % {"name": name})
     values = [member.company_code or "–", member.get_kind_display(), str(member.municipality or "–"), joined_on]
     return ReportRow(member.legal_name or member.name, values, caveat=". ".join(remarks))
-
-
-def _start_of_membership(member: Member, day: date) -> date | None:
-    """Return the first day of the membership that included `day`. The member may have left and returned since."""
-    starts = [step.joined_on for step in member.steps.all() if step.kind == Kind.END and step.day > day]
-    return min((start for start in [*starts, member.joined_on] if start and start <= day), default=None)
 
 
 def _was_suspended(member: Member, joined_on: date, day: date) -> bool:

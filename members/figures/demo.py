@@ -8,10 +8,12 @@ from django.utils import timezone
 
 from members.figures.publishing import publish_totals
 from members.figures.years import members_at_year_end
-from members.models import Member, YearlyFigures
+from members.models import Kind, Member, YearlyFigures
 
 # The members take turns at these: the turnover for each employee in euros, and exports and R&D as percentages of it.
 PROFILES = ((84_300, 35, 1), (71_900, 20, 2), (112_600, 48, 9), (65_400, 12, 6), (96_800, 64, 3))
+# The first members have these sizes and activity codes. The others have stated none.
+DETAILS = (("small", "25.11"), ("small", "25.51"), ("small", "28.99"), ("small", "71.20"), ("medium", "26.12"))
 
 
 def create_example_figures(members: Sequence[Member]) -> None:
@@ -30,6 +32,8 @@ def create_example_figures(members: Sequence[Member]) -> None:
                 continue
             row = YearlyFigures(member=member, year=year, asked_at=asked_at)
             if position or years_ago > 1:
+                if member.kind == Kind.COMPANY and position < len(DETAILS):
+                    row.size_class, row.activity_code = DETAILS[position]
                 _fill_in_scaled_figures(row, PROFILES[position % len(PROFILES)], percent=104 - 6 * years_ago)
                 row.answered_at = min(now, asked_at + timedelta(days=position + 1))
             rows.append(row)

@@ -1,5 +1,6 @@
 """The form for one member's figures of a year. It is a row of the desk's table, and the member's own form."""
 
+import re
 from collections.abc import Mapping
 from decimal import Decimal
 from typing import TYPE_CHECKING, NamedTuple
@@ -15,6 +16,7 @@ from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.forms.editing import ShownStateField
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import AmountField
+from cluster_portal.base.text.cleaning import clean_line
 from members.figures.outliers import describe_tenfold_change
 from members.figures.totals import format_figure
 from members.models import YearlyFigures
@@ -26,6 +28,9 @@ if TYPE_CHECKING:
 MOST_EMPLOYEES = 999_999
 # This separates the figures in a hidden field.
 SEPARATOR = "|"
+SIZES = [("", gettext_lazy("Not stated")), *YearlyFigures.Size.choices]
+# The section's letter may precede the four or six digits, and a pasted code may end with its title.
+ACTIVITY_CODE = re.compile(r"(?:[A-V][.-]?)?([0-9]{2})[.,]?([0-9]{2})(?:[.,]?([0-9]{2}))?\D*", re.IGNORECASE)
 
 
 def _amount_field(label: StrOrPromise) -> AmountField:
@@ -34,9 +39,25 @@ def _amount_field(label: StrOrPromise) -> AmountField:
     return AmountField(label=label, max_digits=14, required=False, error_messages={"invalid": invalid})
 
 
-def fingerprint(*figures: Figure) -> str:
+class ActivityCodeField(forms.CharField):
+    def to_python(self, value: str | None) -> str:
+        """Return the code with dots: "C 251100" gives "25.11.00"."""
+        typed = "".join(clean_line(value or "").split())
+        if not typed:
+            return ""
+        if match := ACTIVITY_CODE.fullmatch(typed):
+            return ".".join(filter(None, match.groups()))
+        raise ValidationError(_("Enter one code of four or six digits, such as 25.11 or 251100."))
+
+
+def fingerprint(*figures: Figure | str) -> str:
     """Return the figures as one text for a hidden field, which is the same in every language."""
-    return SEPARATOR.join("" if figure is None else f"{Decimal(figure):.2f}" for figure in figures)
+    texts = [f"{figure:.2f}" if isinstance(figure, int | Decimal) else figure or "" for figure in figures]
+    return SEPARATOR.join(texts)
+
+
+def shown_values(figures: YearlyFigures) -> dict[str, Figure | str]:
+    return {name: getattr(figures, name) for name in YearlyFigures.FIELDS} | figures.details
 
 
 class FigureDoubt(NamedTuple):
@@ -58,6 +79,8 @@ class FiguresForm(Prompts, forms.Form):
     turnover = _amount_field(gettext_lazy("Turnover, €"))
     exports = _amount_field(gettext_lazy("Exports, €"))
     research = _amount_field(gettext_lazy("R&D spending, €"))
+    size_class = forms.ChoiceField(label=capfirst(gettext_lazy("enterprise size")), choices=SIZES, required=False)
+    activity_code = ActivityCodeField(label=capfirst(gettext_lazy("main activity code (EVRK)")), required=False)
     # These are the stored figures at the time when the page was opened.
     seen = ShownStateField(required=False)
     # These are the keys of the doubts that the user has already been asked about, separated by spaces.
@@ -66,7 +89,7 @@ class FiguresForm(Prompts, forms.Form):
     def __init__(self, data: Mapping[str, object] | None, figures: YearlyFigures, prefix: str | None = None) -> None:
         """Create the form for `figures`, which need not have been stored yet."""
         self.figures = figures
-        self.stored: dict[str, Figure] = {name: getattr(figures, name) for name in YearlyFigures.FIELDS}
+        self.stored = shown_values(figures)
         super().__init__(data, prefix=prefix, initial={**self.stored, "seen": fingerprint(*self.stored.values())})
         self.edited: list[str] = []
         self.changed_meanwhile: list[str] = []
@@ -77,7 +100,7 @@ class FiguresForm(Prompts, forms.Form):
     def _merge_edits_with_stored(self) -> None:
         """Replace the submitted data with the figures that are stored now, and the user's edits on top of them."""
         seen = self["seen"].data or self.initial["seen"]
-        shown = dict(zip(YearlyFigures.FIELDS, seen.split(SEPARATOR), strict=False))
+        shown = dict(zip(self.stored, seen.split(SEPARATOR), strict=False))
         values = {**self.initial, "questioned": self["questioned"].data}
         for name, stored in self.stored.items():
             values[name] = self.fields[name].prepare_value(stored)
@@ -100,7 +123,7 @@ class FiguresForm(Prompts, forms.Form):
             return True
 
     @property
-    def changes(self) -> dict[str, Figure]:
+    def changes(self) -> dict[str, Figure | str]:
         """Return the valid edits that differ from the stored figures, by field name."""
         typed = {name: self.cleaned_data[name] for name in self.edited if name in self.cleaned_data}
         return {name: value for name, value in typed.items() if value != self.stored[name]}
@@ -134,45 +157,54 @@ class FiguresForm(Prompts, forms.Form):
         earlier_years = self.figures.member.yearly_figures.filter(year__lt=self.figures.year).order_by("-year")
         doubts = []
         for name, value in self.changes.items():
-            if value is not None and (comparison := describe_tenfold_change(name, value, earlier_years)):
+            if isinstance(value, int | Decimal) and (comparison := describe_tenfold_change(name, value, earlier_years)):
                 advice = _("Correct it, or save again to keep it.")
                 doubts.append(FigureDoubt(name, f"{name}={fingerprint(value)}", f"{comparison} {advice}"))
         return doubts
 
     def _describe_edit_conflict(self, name: str) -> str:
         stored = self.stored[name]
-        if stored is None:
+        if stored is None or stored == "":
             return _("Somebody has just cleared this figure. Save again to enter yours.")
         message = _("Somebody has just saved %(figure)s here. Type that to keep it, or save again to replace it.")
+        if isinstance(stored, str):
+            return message % {"figure": dict(YearlyFigures.Size.choices).get(stored, stored)}
         return message % {"figure": format_figure(stored)}
 
     def save_answer(self) -> None:
         """Store the valid form as the member's own answer, which counts even if it gives no figure."""
-        if self.changes or self.figures.answered_at is None:
-            self._apply_changes()
+        proposed = {
+            name: value for name, value in self.figures.details.items() if value and name not in self.figures.stated
+        }
+        if self.changes or proposed or self.figures.answered_at is None:
+            self._apply(proposed | self.changes)
             self.figures.answered_at = timezone.now()
             self.figures.save()
 
     def save_at_desk(self) -> None:
         """Store the valid form's changes. They count as the member's answer only if they leave nothing to ask for.
 
-        Clearing every figure takes the answer back, as after using a wrong row.
+        Clearing every figure takes the answer back, as after using a wrong row. A size or a code is no answer.
         """
         if not self.changes:
             return
         if self.figures.pk is None:
+            self.figures.is_unasked = True
             # The history records an unanswered row's figures only when they change.
             self.figures.save()
-        self._apply_changes()
-        if not self.figures.known:
-            self.figures.answered_at = None
-        elif self.figures.answered_at or len(self.figures.known) == len(YearlyFigures.FIELDS):
-            self.figures.answered_at = timezone.now()
+        self._apply(self.changes)
+        if any(name in YearlyFigures.FIELDS for name in self.changes):
+            if not self.figures.known:
+                self.figures.answered_at = None
+                self.figures.is_unasked = self.figures.asked_at is None
+            elif self.figures.answered_at or len(self.figures.known) == len(YearlyFigures.FIELDS):
+                self.figures.answered_at = timezone.now()
         self.figures.save()
-        if not self.figures.known and self.figures.asked_at is None:
-            # The empty row would show the member a request that nobody has made.
+        if self.figures.has_only_details and not self.figures.stated:
+            # The empty row would show the member a form that nobody has asked it to fill in.
             self.figures.delete()
 
-    def _apply_changes(self) -> None:
-        for name, value in self.changes.items():
-            setattr(self.figures, name, value)
+    def _apply(self, values: Mapping[str, Figure | str]) -> None:
+        for name, value in values.items():
+            takes_nothing_back = value == "" and not self.figures.earlier_details.get(name)
+            setattr(self.figures, name, None if takes_nothing_back else value)

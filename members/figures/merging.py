@@ -10,11 +10,13 @@ def describe_dropped_figures(kept: Member, other: Member) -> list[str]:
     message = _(
         "The figures for %(year)s differ. Where both gave one, that of “%(name)s” is deleted for good, not added."
     )
-    others = {figures.year: figures.known for figures in other.yearly_figures.all()}
+    others = {figures.year: figures.known | figures.stated for figures in other.yearly_figures.all()}
     return [
         message % {"year": figures.year, "name": other}
         for figures in kept.yearly_figures.filter(year__in=others).order_by("year")
-        if any(figures.known.get(name, value) != value for name, value in others[figures.year].items())
+        if any(
+            (figures.known | figures.stated).get(name, value) != value for name, value in others[figures.year].items()
+        )
     ]
 
 
@@ -45,7 +47,8 @@ def move_published_answers(kept: Member, other: Member) -> None:
 
 def _merge_and_delete_duplicate(preferred: YearlyFigures, duplicate: YearlyFigures) -> None:
     """Put all known figures into one of the two rows, and delete the other."""
-    known = duplicate.known | preferred.known
+    known = duplicate.known | duplicate.stated | preferred.known | preferred.stated
+    is_unasked = preferred.is_unasked and duplicate.is_unasked
     answered_at = preferred.answered_at or duplicate.answered_at
     # Copying `asked_at` would be logged as a new request, so the row that has it is the one to stay.
     staying = preferred
@@ -54,4 +57,4 @@ def _merge_and_delete_duplicate(preferred: YearlyFigures, duplicate: YearlyFigur
         staying = duplicate
         leaving = preferred
     leaving.delete()
-    YearlyFigures.objects.filter(pk=staying.pk).update(answered_at=answered_at, **known)
+    YearlyFigures.objects.filter(pk=staying.pk).update(answered_at=answered_at, is_unasked=is_unasked, **known)

@@ -10,8 +10,20 @@ from cluster_portal.reports.tables import ReportRow, Value
 from members.figures.disclosure import published_totals
 from members.figures.stated_employees import sum_stated_employees
 from members.figures.totals import figure_label
-from members.figures.years import year_end_or_today
-from members.models import Member, PublishedTotal
+from members.figures.years import details_by_member, year_end_or_today
+from members.models import Kind, Member, PublishedTotal, YearlyFigures
+
+
+def sme_count_rows(year: int) -> list[ReportRow]:
+    companies = Member.objects.on(year_end_or_today(year)).filter(kind=Kind.COMPANY).values("pk")
+    details = details_by_member(YearlyFigures.objects.filter(year__lte=year, member__in=companies))
+    sizes = [size for stated in details.values() if (size := stated.get("size_class"))]
+    if not sizes:
+        return []
+    caveat = _("Member companies whose size is known in %(year)s: %(known)s of %(count)s.")
+    caveat %= {"year": year, "known": len(sizes), "count": companies.count()}
+    count = len(sizes) - sizes.count(YearlyFigures.Size.LARGE)
+    return [ReportRow(_("Small and medium-sized enterprises (SMEs)"), [count], is_at_year_end=True, caveat=caveat)]
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:

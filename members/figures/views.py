@@ -12,7 +12,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from members.figures.forms import FiguresForm
 from members.figures.totals import format_figure
-from members.figures.years import open_request_or_latest_figures
+from members.figures.years import details_by_member, open_request_or_latest_figures
 from members.models import Member, YearlyFigures
 from members.organisation.views import member_editor_required
 from members.organisation.yearly_confirmation import may_act_as_owner
@@ -23,6 +23,8 @@ HINTS = {
     "turnover": gettext_lazy("Sales revenue without VAT."),
     "exports": gettext_lazy("The part of the turnover that came from abroad."),
     "research": gettext_lazy("Spending on research and development."),
+    "size_class": gettext_lazy("As in your SME declaration, with partner and linked enterprises."),
+    "activity_code": gettext_lazy("For example, 25.11 or 251100."),
 }
 
 
@@ -52,6 +54,7 @@ def organisation_figures(request: HttpRequest, member: Member) -> HttpResponse:
     if year not in by_year:
         raise Http404
     figures = by_year[year]
+    figures.earlier_details = details_by_member(member.yearly_figures.filter(year__lt=figures.year))[member.pk]
     form = FiguresForm(submitted, figures)
     if request.method == "POST" and form.is_valid():
         form.save_answer()

@@ -1,5 +1,6 @@
 """Which members and figures belong to a year, and which year the desk shows."""
 
+from collections import defaultdict
 from datetime import date
 
 from django.db.models import Q, QuerySet
@@ -35,21 +36,37 @@ def members_during(year: int) -> QuerySet[Member]:
     return Member.objects.filter(Q(pk__in=members_at_year_end(year).values("pk")) | Q(pk__in=left.values("pk")))
 
 
+def start_of_membership(member: Member, day: date) -> date | None:
+    """Return the first day of the membership that included `day`. The member may have left and returned since."""
+    starts = [step.joined_on for step in member.steps.all() if step.kind == MembershipStep.Kind.END and step.day > day]
+    return min((start for start in [*starts, member.joined_on] if start and start <= day), default=None)
+
+
 def figures_of_year(year: int) -> QuerySet[YearlyFigures]:
     """Return the stored figures and open requests of the year's members."""
     return YearlyFigures.objects.filter(year=year, member__in=members_at_year_end(year))
 
 
+def details_by_member(rows: QuerySet[YearlyFigures]) -> defaultdict[int, dict[str, str]]:
+    """Return the latest size and activity code in these rows, by the member's primary key and the field's name."""
+    details: defaultdict[int, dict[str, str]] = defaultdict(dict)
+    for figures in rows.exclude(size_class=None, activity_code=None).order_by("year"):
+        details[figures.member_id] |= figures.stated
+    return details
+
+
 def figures_by_member(year: int) -> list[YearlyFigures]:
     """Return the figures of each of the year's members, in the directory's order. Missing ones are new and unsaved.
 
-    Only the name, the slug and the status of each member are loaded.
+    Only the name, the slug, the kind and the status of each member are loaded.
     """
     stored = {figures.member_id: figures for figures in YearlyFigures.objects.filter(year=year)}
+    earlier = details_by_member(YearlyFigures.objects.filter(year__lt=year))
     rows = []
-    for member in members_at_year_end(year).only("name", "slug", "status"):
+    for member in members_at_year_end(year).only("name", "slug", "kind", "status"):
         figures = stored.get(member.pk) or YearlyFigures(year=year)
         figures.member = member
+        figures.earlier_details = earlier[member.pk]
         rows.append(figures)
     return rows
 
@@ -57,14 +74,14 @@ def figures_by_member(year: int) -> list[YearlyFigures]:
 def open_request_or_latest_figures(member: Member) -> YearlyFigures | None:
     """Return the figures that the member's own pages lead to: its latest request if that is open, or else its latest.
 
-    Figures that the desk has typed for a later year must not hide the request. For many members, prefetch
-    `yearly_figures`.
+    Figures that the desk has typed for a later year must not hide the request, nor a mere size or code the answer.
+    For many members, prefetch `yearly_figures`.
     """
     rows = sorted(member.yearly_figures.all(), key=lambda figures: figures.year, reverse=True)
     requests = [figures for figures in rows if figures.asked_at or figures.is_open_request]
     if requests and requests[0].is_open_request:
         return requests[0]
-    return next(iter(rows), None)
+    return min(rows, key=lambda figures: figures.has_only_details, default=None)
 
 
 def default_year() -> int:

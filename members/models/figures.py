@@ -1,5 +1,6 @@
 """The figures that members give about themselves for each year."""
 
+from collections.abc import Mapping
 from datetime import timedelta
 from decimal import Decimal
 
@@ -9,9 +10,11 @@ from django.db import models
 from django.db.models import UniqueConstraint
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from cluster_portal.base.money import EuroField
 from members.models.member import Member
+from members.models.organisation import Kind
 
 # One figure: a number of people or an amount in euros. None is unknown, which differs from zero.
 Figure = int | Decimal | None
@@ -24,19 +27,29 @@ Figure = int | Decimal | None
     pghistory.UpdateEvent("asked", condition=pgtrigger.AnyChange("asked_at")),
     pghistory.InsertEvent("saved", condition=pgtrigger.Q(new__answered_at__isnull=False)),
     pghistory.UpdateEvent(
-        "saved", condition=pgtrigger.AnyChange("employees", "turnover", "exports", "research", "answered_at")
+        "saved",
+        condition=pgtrigger.AnyChange(
+            "employees", "turnover", "exports", "research", "size_class", "activity_code", "answered_at"
+        ),
     ),
     fields=["member", "year"],
     obj_field=None,
     model_name="YearlyFiguresEvent",
 )
 class YearlyFigures(models.Model):
-    """A member's figures for one year. Only that member and the desk may see them.
+    """A member's figures for one year. Only that member and the desk may see `FIELDS`. `DETAILS` go to funders.
 
-    A row that has not been answered is a request, unless the desk has typed figures into it and not asked yet.
+    A row that has not been answered is a request, unless the desk has typed into it and not asked yet.
     """
 
+    class Size(models.TextChoices):
+        MICRO = "micro", pgettext_lazy("enterprise", "Micro")
+        SMALL = "small", pgettext_lazy("enterprise", "Small")
+        MEDIUM = "medium", pgettext_lazy("enterprise", "Medium-sized")
+        LARGE = "large", pgettext_lazy("enterprise", "Large")
+
     FIELDS = ("employees", "turnover", "exports", "research")
+    DETAILS = ("size_class", "activity_code")
     REQUEST_LASTS = timedelta(days=365)
 
     member = models.ForeignKey(Member, models.PROTECT, related_name="yearly_figures", verbose_name=_("member"))
@@ -45,10 +58,19 @@ class YearlyFigures(models.Model):
     turnover = EuroField(_("turnover"), max_digits=14, null=True, blank=True)
     exports = EuroField(_("exports"), max_digits=14, null=True, blank=True)
     research = EuroField(_("R&D spending"), max_digits=14, null=True, blank=True)
+    # A detail holds until a later year changes it: None keeps the earlier one, and "" takes it back.
+    # The size is declared and never computed, because linked enterprises count.
+    size_class = models.CharField(_("enterprise size"), max_length=6, choices=Size, null=True, blank=True)
+    activity_code = models.CharField(_("main activity code (EVRK)"), max_length=8, null=True, blank=True)
+    # This tells a row that the desk made by typing from a request that could not be emailed.
+    is_unasked = models.BooleanField(default=False, db_default=False, editable=False)
     # The time of the last email that asked the member for them.
     asked_at = models.DateTimeField(null=True, editable=False)
     # The time at which the answer was last saved. A member may answer without any figure, the desk only with all.
     answered_at = models.DateTimeField(null=True, editable=False)
+
+    # Whoever reads `details` must first set this from `details_by_member`, as `figures_by_member` does.
+    earlier_details: Mapping[str, str] = {}
 
     class Meta:
         verbose_name = _("yearly figures")
@@ -64,7 +86,7 @@ class YearlyFigures(models.Model):
 
         A request ends a year after its last email. If no email could be sent, it ends with the following year.
         """
-        if self.answered_at:
+        if self.answered_at or self.has_only_details:
             return False
         if self.asked_at:
             return self.asked_at > timezone.now() - self.REQUEST_LASTS
@@ -75,6 +97,25 @@ class YearlyFigures(models.Model):
         """Return the figures that were given, by field name."""
         values = {name: getattr(self, name) for name in self.FIELDS}
         return {name: value for name, value in values.items() if value is not None}
+
+    @property
+    def stated(self) -> dict[str, str]:
+        """Return the details that were stated or taken back for this very year, by field name."""
+        return {name: value for name in self.DETAILS if (value := getattr(self, name)) is not None}
+
+    @property
+    def details(self) -> dict[str, str]:
+        """Return the details that hold in this year, by field name. An unknown one is empty."""
+        return {**dict.fromkeys(self.DETAILS, ""), **self.earlier_details, **self.stated}
+
+    @property
+    def has_only_details(self) -> bool:
+        return self.is_unasked and not (self.known or self.asked_at or self.answered_at)
+
+    @property
+    def is_of_company(self) -> bool:
+        """Return whether the member has a size. A college or an association has none."""
+        return self.member.kind == Kind.COMPANY
 
 
 @pghistory.track(

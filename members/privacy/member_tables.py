@@ -58,7 +58,7 @@ OF_MEMBER = [
         key="yearly_figures",
         model="members.YearlyFigures",
         title=_("Yearly figures"),
-        fields="year employees turnover exports research answered_at",
+        fields="year employees turnover exports research size_class activity_code answered_at",
         of="member",
     ),
     DownloadTable(

@@ -242,6 +242,7 @@ class AskForFigures(Step[Identity]):
         # The coordinator may reach these members in another way, and they must then find the request.
         unreached = [*self.missing_figures.without_representative, *self.missing_figures.refusing_emails]
         YearlyFigures.objects.bulk_create(figures for figures in unreached if figures.pk is None)
+        YearlyFigures.objects.filter(pk__in=[figures.pk for figures in unreached]).update(is_unasked=False)
         count = self.missing_figures.reached_count
         message = ngettext(
             "The email is on its way to %(count)d member.", "The email is on its way to %(count)d members.", count

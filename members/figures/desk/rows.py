@@ -10,8 +10,9 @@ from typing import NamedTuple
 from django.forms.utils import ErrorList
 
 from cluster_portal.base.money import format_amount
-from members.figures.forms import FiguresForm, fingerprint
+from members.figures.forms import FiguresForm, fingerprint, shown_values
 from members.models import YearlyFigures
+from members.models.figures import Figure
 
 
 class FigureCell(NamedTuple):
@@ -35,21 +36,24 @@ class FiguresRow:
     errors: ErrorList | None = None
 
 
-def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
-    labels = _labels()
+def stored_rows(listed: Sequence[YearlyFigures], columns: Sequence[str]) -> list[FiguresRow]:
+    labels = _labels(columns)
     rows = []
     for figures in listed:
-        stored = {name: getattr(figures, name) for name in labels}
-        cells = [
-            FigureCell(name, labels[name], "" if figure is None else format_amount(figure))
-            for name, figure in stored.items()
-        ]
+        stored = shown_values(figures)
+        cells = [FigureCell(name, labels[name], _format_input(stored[name])) for name in labels]
         rows.append(FiguresRow(figures, cells, seen=fingerprint(*stored.values())))
     return rows
 
 
-def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
-    labels = _labels()
+def _format_input(value: Figure | str) -> str:
+    if value is None or isinstance(value, str):
+        return value or ""
+    return format_amount(value)
+
+
+def submitted_rows(forms: Sequence[FiguresForm], columns: Sequence[str]) -> list[FiguresRow]:
+    labels = _labels(columns)
     rows = []
     for form in forms:
         cells = [FigureCell(name, labels[name], form[name].value() or "", form.errors.get(name)) for name in labels]
@@ -58,5 +62,5 @@ def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
     return rows
 
 
-def _labels() -> dict[str, str]:
-    return {name: str(FiguresForm.base_fields[name].label) for name in YearlyFigures.FIELDS}
+def _labels(columns: Sequence[str]) -> dict[str, str]:
+    return {name: str(FiguresForm.base_fields[name].label) for name in columns}

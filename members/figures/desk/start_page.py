@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from django.db.models import DateField, Exists, QuerySet, Value
+from django.db.models import DateField, Exists, Q, QuerySet, Value
 from django.utils import timezone
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
@@ -23,7 +23,8 @@ def _one_wrong_total_per_year() -> QuerySet[PublishedTotal]:
 def _identity_if_last_year_is_unasked() -> QuerySet[Identity]:
     """Return the cluster's row if it has figures of earlier years, but has asked for none of last year or later."""
     last_year = timezone.localdate().year - 1
-    earlier = YearlyFigures.objects.filter(year__lt=last_year)
+    only_details = Q(is_unasked=True, asked_at=None, answered_at=None, **dict.fromkeys(YearlyFigures.FIELDS))
+    earlier = YearlyFigures.objects.filter(~only_details, year__lt=last_year)
     asked = YearlyFigures.objects.filter(year__gte=last_year, asked_at__isnull=False)
     return Identity.objects.filter(Exists(earlier), ~Exists(asked))
 

@@ -17,13 +17,14 @@ from cluster_portal.desk.site import CoordinatorSite
 from members.figures.desk.asking import AskForFigures, classify_missing_figures
 from members.figures.desk.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals, may_put_year_on_home_page
 from members.figures.desk.rows import stored_rows, submitted_rows
-from members.figures.forms import FiguresForm
+from members.figures.forms import SIZES, FiguresForm
 from members.figures.publishing import lock_totals, review_totals
 from members.figures.years import chosen_year_or_404, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
 from members.permissions import logged_in_user_or_403
 
 TITLE = gettext_lazy("Yearly figures")
+FUNDER_TITLE = gettext_lazy("Table for a funder")
 # The query parameter `show` has this value if the table lists only the members that have not answered.
 MISSING = "missing"
 
@@ -38,8 +39,10 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
     member_admin = desk_admin_for(Member)
     publish = partial(_totals_step_view, member_admin, PublishTotals)
     withdraw = partial(_totals_step_view, member_admin, WithdrawTotals)
+    funder = site.admin_view(partial(funder_page, member_admin), part_of=member_admin)
     return [
         path("figures/", site.admin_view(partial(table_page, member_admin), part_of=member_admin), name="figures"),
+        path("reports/funder/", funder, name="report-funder"),
         path(
             "figures/ask/",
             site.admin_view(partial(_ask_for_figures_view, member_admin), part_of=member_admin),
@@ -96,9 +99,9 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         if all(form.is_valid() for form in forms):
             _save_changed_forms(request, forms)
             return redirect(table_url(year, page=request.POST.get("p", page.name)))
-        table = submitted_rows(forms)
+        table = submitted_rows(forms, YearlyFigures.FIELDS)
     else:
-        table = stored_rows(page.rows)
+        table = stored_rows(page.rows, YearlyFigures.FIELDS)
 
     reviews = review_totals(year)
     has_asked = any(figures.asked_at for figures in rows)
@@ -120,6 +123,35 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         shows_missing=shows_missing,
         has_asked=has_asked,
         only_reminds=has_asked and not _has_members_not_yet_asked(missing),
+    )
+
+
+def funder_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Show or save the members' sizes and activity codes, and offer the workbook that has them."""
+    year = chosen_year_or_404(request)
+    member_admin.lock_on_post(request)
+    rows = figures_by_member(year)
+    page = paging.page_of_rows(request, rows, key=attrgetter("member_id"))
+    table = stored_rows(page.rows, YearlyFigures.DETAILS)
+    if request.method == "POST":
+        forms = _submitted_forms(request.POST, rows)
+        _warn_of_removed_members(request, rows)
+        if all(form.is_valid() for form in forms):
+            _save_changed_forms(request, forms)
+            return redirect(reverse("admin:report-funder", query={"year": year, "p": request.POST.get("p", page.name)}))
+        table = submitted_rows(forms, YearlyFigures.DETAILS)
+    return member_admin.show(
+        request,
+        "admin/members/figures/funder.html",
+        FUNDER_TITLE,
+        year=year,
+        years=offered_years(),
+        rows=table,
+        page=page,
+        refused=request.method == "POST",
+        member_count=len(rows),
+        sizes=SIZES,
+        lacking=[figures.member for figures in rows if figures.is_of_company and not all(figures.details.values())],
     )
 
 

@@ -443,7 +443,7 @@ def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):
     client.force_login(coordinator)
-    with django_assert_max_num_queries(60) as few:
+    with django_assert_max_num_queries(62) as few:
         client.get("/admin/reports/year/")
     expected = len(few)
     for days, member in enumerate(members(3, since=year)):

@@ -14,6 +14,8 @@ YEAR = timezone.localdate().year - 1
 TABLE = f"/admin/figures/?year={YEAR}"
 PUBLISH = f"/admin/figures/publish/?year={YEAR}"
 WITHDRAW = f"/admin/figures/withdraw/?year={YEAR}"
+FUNDER = f"/admin/reports/funder/?year={YEAR}"
+WORKBOOK = f"/admin/reports/funder.xlsx?year={YEAR}"
 ASK = f"/admin/figures/ask/?year={YEAR}"
 
 

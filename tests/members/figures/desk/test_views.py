@@ -13,9 +13,11 @@ from members.models import Member, YearlyFigures, YearlyFiguresEvent
 from tests.support import factories
 from tests.support.figures.factories import (
     ASK,
+    FUNDER,
     PUBLISH,
     TABLE,
     WITHDRAW,
+    WORKBOOK,
     YEAR,
     answer,
     inputs,
@@ -176,7 +178,7 @@ def test_the_table_can_list_only_those_who_have_not_answered(desk):
     assert "Atsakė 1 iš 2" in page
 
 
-@pytest.mark.parametrize("path", [TABLE, ASK, PUBLISH])
+@pytest.mark.parametrize("path", [TABLE, ASK, PUBLISH, FUNDER, WORKBOOK])
 def test_more_members_need_no_more_queries(desk, path):
     def queries():
         representative(member())
@@ -194,6 +196,5 @@ def test_only_staff_who_work_on_members_get_in_and_only_for_a_year_on_offer(clie
     years = [YEAR, YEAR + 2, "x"]
     assert [client.get(f"/admin/figures/?year={year}").status_code for year in years] == [200, 404, 404]
     client.force_login(factories.person(is_staff=True, desk_areas=["applications", "fees", "news", "settings"]))
-    assert {ask(path).status_code for path in (TABLE, ASK, PUBLISH, WITHDRAW) for ask in (client.get, client.post)} == {
-        403
-    }
+    paths = (TABLE, ASK, PUBLISH, WITHDRAW, FUNDER, WORKBOOK)
+    assert {ask(path).status_code for path in paths for ask in (client.get, client.post)} == {403}
