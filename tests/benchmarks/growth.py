@@ -6,6 +6,7 @@ Run as a program, it prints the median milliseconds as JSON: `python -m tests.be
 import json
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from datetime import date
 from itertools import cycle, islice, product
 from statistics import median
 
@@ -145,6 +146,32 @@ def invite_group(stopwatch: Stopwatch) -> None:
     assert OutgoingMail.objects.filter(series=event.topic).count() >= group.members.count()
 
 
+def report_projects(stopwatch: Stopwatch) -> None:
+    """Work with 30 running projects, each of a tenth of the members, all of which have stated their size."""
+    from members.models import Member, YearlyFigures
+    from tests.support import factories
+
+    year = timezone.localdate().year
+    members = list(Member.objects.public())
+    for number in range(30):
+        project = factories.project(f"projektas-{number}", members[number % 10 :: 10], starts_on=date(year - 1, 1, 1))
+    details = {"year": year, "size_class": "small", "activity_code": "25.11"}
+    YearlyFigures.objects.bulk_create(YearlyFigures(member=member, **details) for member in members)
+    desk = client_of(new_coordinator())
+    pages = {
+        "the list of 30 projects, not cached": reverse("projects"),
+        "a project's page, not cached": project.get_absolute_url(),
+        "a project's form": reverse("admin:news_post_change", args=[project.pk]),
+        "the year's report with 30 projects": reverse("admin:report-year", query={"year": year}),
+        "the table for a funder": reverse("admin:report-funder", query={"year": year}),
+        "the workbook for a funder": reverse("admin:report-funder-xlsx", query={"year": year}),
+    }
+    for name, url in pages.items():
+        with stopwatch.timing(name):
+            response = desk.get(url)
+        assert response.status_code == 200
+
+
 def import_again(stopwatch: Stopwatch) -> None:
     """Upload the members' own export, in which every tenth has a new number of employees, and save those."""
     from members.models import Member, Upload
@@ -162,7 +189,7 @@ def import_again(stopwatch: Stopwatch) -> None:
     assert not changed.exclude(employees=777).exists()
 
 
-WEEKLY = (keep_prospects, invite_group, download_result)
+WEEKLY = (keep_prospects, invite_group, download_result, report_projects)
 OCCASIONAL = (import_again, send_notices, ask_for_figures)
 MOST_MS = {
     search_desk: SEARCH_MS,
