@@ -178,7 +178,9 @@ class FiguresForm(Prompts, forms.Form):
         }
         if self.changes or proposed or self.figures.answered_at is None:
             self._apply(proposed | self.changes)
-            self.figures.answered_at = timezone.now()
+            # A member that only corrects what the desk has typed must still be asked for its figures.
+            if not self.figures.has_only_details:
+                self.figures.answered_at = timezone.now()
             self.figures.save()
 
     def save_at_desk(self) -> None:

@@ -113,6 +113,10 @@ class YearlyFigures(models.Model):
         return self.is_unasked and not (self.known or self.asked_at or self.answered_at)
 
     @property
+    def lacks_details(self) -> bool:
+        return not self.details["activity_code"] or (self.is_of_company and not self.details["size_class"])
+
+    @property
     def is_of_company(self) -> bool:
         """Return whether the member has a size. A college or an association has none."""
         return self.member.kind == Kind.COMPANY

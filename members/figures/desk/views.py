@@ -151,7 +151,7 @@ def funder_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         refused=request.method == "POST",
         member_count=len(rows),
         sizes=SIZES,
-        lacking=[figures.member for figures in rows if figures.is_of_company and not all(figures.details.values())],
+        lacking=[figures.member for figures in rows if figures.lacks_details],
     )
 
 

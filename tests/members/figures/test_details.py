@@ -74,6 +74,15 @@ def test_what_the_desk_types_is_logged_but_is_neither_an_answer_nor_a_request():
     assert not alfa.yearly_figures.exists()
 
 
+def test_a_member_that_only_corrects_its_size_has_not_answered(client):
+    alfa = member("Alfa")
+    type_at_desk(alfa, size_class="small")
+    client.force_login(representative(alfa))
+    client.post(FORM, inputs(client.get(FORM)) | {"size_class": "micro"})
+    figures = alfa.yearly_figures.get()
+    assert (figures.size_class, figures.answered_at) == ("micro", None)
+
+
 def test_typing_at_the_desk_leaves_an_answer_without_figures_as_it_is():
     answered = answer()
     type_at_desk(answered.member, size_class="small")
@@ -125,12 +134,13 @@ def test_the_desk_replaces_a_size_that_arrived_meanwhile_only_after_it_was_shown
     assert figures.known == {"employees": 10}
 
 
-def test_the_desk_names_the_companies_that_lack_a_size_or_a_code(desk):
+def test_the_desk_names_the_members_that_lack_a_size_or_a_code(desk):
     answer(member("Alfa"), size_class="small")
     member("Beta")
     member("Kolegija", kind="institution")
+    answer(member("Institutas", kind="institution"), activity_code="72.19")
     answer(member("Pernai"), year=YEAR - 1, size_class="small", activity_code="25.11")
-    assert "<p>Alfa, Beta</p>" in markup(desk.get(FUNDER))
+    assert "<p>Alfa, Beta, Kolegija</p>" in markup(desk.get(FUNDER))
 
 
 def test_a_merge_keeps_the_details_of_both_and_says_which_it_drops(coordinator):
