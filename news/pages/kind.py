@@ -1,7 +1,7 @@
 """The page as a kind of post: what the shared code of `news` needs to know about pages."""
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, ClassVar
 
 from django.conf import settings
 from django.utils.html import escape
@@ -30,7 +30,7 @@ class PageKind(PostKind):
     add_title = _("New page")
     change_title = _("Edit the page")
     saved_message = _("The page was saved.")
-    form_fields = ("is_page", "linked_from", "position", "short_title_lt")
+    form_fields: ClassVar[tuple[str, ...]] = ("is_page", "linked_from", "position", "short_title_lt")
     english_form_fields = ("short_title_en",)
 
     @classmethod

@@ -28,8 +28,8 @@ from cluster_portal.operations.backup.files import upload_storages
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, background_work, run_health_checks
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.seals import broken_seal_times
+from cluster_portal.reports.tables import summary_figure_rows
 from members.accounts.second_factor import SecondFactorAdapter
-from members.desk.involvement import took_part_in_year_q
 from members.fees.statements.matching import match_entries
 from members.models import FeeClass, FeeSettings, Member, Tag, TagCoverage, TagGroup, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
@@ -347,8 +347,15 @@ def _expect_outcomes_as_projects(before: dict[str, list[dict]]) -> None:
             part["post_id"] = Post.objects.projects().get(title_lt=call["title_lt"]).pk
     for year, participants in expected.items():
         assert [{one.pk for one in post.participants} for post in Post.objects.projects_in(year)] == participants
-        took_part = Member.objects.filter(took_part_in_year_q(year)).values_list("pk", flat=True)
-        assert set(took_part) >= set().union(*participants)
+
+
+def _check_the_counts_that_2_0_0_reported() -> None:
+    counts = {}
+    with translation.override("en"):
+        for year in (2025, 2026):
+            rows = {row.label: row.values[0] for row in summary_figure_rows(year)}
+            counts[year] = (rows.get("Joint projects"), rows.get("Members that took part in something"))
+    assert counts == {2025: (None, None), 2026: (1, 8)}
 
 
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
@@ -525,6 +532,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_that_fees_can_be_charged()
             else:
                 _check_what_came_with_1_2_0()
+            if version == "2.0.0":
+                _check_the_counts_that_2_0_0_reported()
             if version == "1.5.0":
                 _check_that_open_votes_close_as_before()
                 _check_that_open_applications_can_be_finished()

@@ -7,6 +7,7 @@ from lxml import html
 
 from news.models import Post
 from news.projects.converting import convert_outcomes
+from news.projects.reports import project_rows
 from tests.support import factories
 from tests.support.news.answers import logged_in
 from tests.support.news.registrations import edit
@@ -49,6 +50,13 @@ def test_only_the_desk_sees_who_took_part_until_the_project_is_saved(desk, clien
     edit(desk, project)
     assert reveals() == [True] * 3
     assert client.get(project.get_absolute_url()).status_code == 404
+
+
+def test_the_report_still_has_the_whole_outcome():
+    typed = "Laimėjome užsakymą. " * 49 + "Pabaiga."
+    outcome(factories.member(), outcome=typed)
+    convert_outcomes()
+    assert [row.values[0] for row in project_rows(DAY.year)] == [typed]
 
 
 def test_the_outcome_reads_as_it_was_typed(members):

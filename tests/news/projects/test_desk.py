@@ -3,6 +3,7 @@
 from datetime import date
 
 import pytest
+from django.utils import timezone
 from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail
@@ -78,6 +79,24 @@ def test_a_member_that_has_left_stays_ticked(desk, members):
     assert ticked(desk.get(f"/admin/news/post/{project.pk}/change/")) == ["Gama (buvęs)"]
 
 
+def test_a_member_that_is_merged_while_the_form_is_open_still_takes_part(desk, members, coordinator):
+    project = factories.project(members=[members["Beta"]])
+    url = f"/admin/news/post/{project.pk}/change/"
+    opened = {**filled_in(desk.get(url), "title_lt"), "title_lt": "Kitas"}
+    merge_members(members["Alfa"], members["Beta"], {}, coordinator)
+    assert desk.post(url, filled_in(desk.post(url, opened), "title_lt")).status_code == 302
+    assert names(project) == ["Alfa"]
+
+
+@pytest.mark.parametrize(("areas", "is_offered"), [(["news"], False), (["news", "members"], True)])
+def test_only_staff_who_work_on_members_are_offered_those_that_have_left(client, members, areas, is_offered):
+    factories.project(members=[members["Beta"]])
+    Member.objects.exclude(name="Alfa").update(status="former")
+    client.force_login(factories.person(is_staff=True, desk_areas=areas))
+    form = client.get(ADD).text
+    assert ["Alfa" in form, "Beta" in form, "Gama" in form] == [True, True, is_offered]
+
+
 def test_an_outcome_leads_once_to_a_prefilled_project_for_members_only(desk, members):
     call = factories.call(member=members["Alfa"])
     answer(call, "gama")
@@ -85,7 +104,10 @@ def test_an_outcome_leads_once_to_a_prefilled_project_for_members_only(desk, mem
     form = desk.post(url, {**filled_in(desk.get(url), "seen"), "outcome": "Laimėjome"}, follow=True)
     values = filled_in(form, "title_lt")
     assert (values["title_lt"], values["body_lt"].strip(), values["members_only"]) == ("Stendas", "Laimėjome", "on")
-    assert ticked(form) == ["Alfa", "Gama"]
+    # Without an end, a single bid would count in every year.
+    assert values["starts_on"] == values["ends_on"] == timezone.localdate().isoformat()
+    # Who answered is private, and not all of them need take part.
+    assert (ticked(form), "Į paiešką atsakė: Gama." in form.text) == (["Alfa"], True)
     corrected = desk.post(url, {**filled_in(desk.get(url), "seen"), "outcome": "Laimėjome konkursą"})
     assert corrected.url == f"/admin/news/post/{call.pk}/"
 
@@ -104,4 +126,6 @@ def test_a_members_part_is_downloaded_follows_a_merge_and_goes_with_a_mistake(me
     merge_members(members["Alfa"], members["Beta"], {}, coordinator)
     mistakes.detach_mistaken_member(members["Gama"])
     assert (names(shared), names(alone)) == (["Alfa"], ["Alfa"])
-    assert "Stendas" in str(downloaded(logged_in("alfa"))[0])
+    factories.project("juodrastis", [members["Alfa"]], status="draft")
+    download = str(downloaded(logged_in("alfa"))[0])
+    assert ("Stendas" in download, "Juodrastis" in download) == (True, False)
