@@ -86,7 +86,7 @@ def uncounted_members_on(day: date) -> QuerySet[Member]:
     return Member.objects.unmerged().filter(is_member | left_later).exclude(pk__in=Member.objects.on(day)).distinct()
 
 
-def _undated_caveat(year: int) -> str:
+def undated_caveat(year: int) -> str:
     """Return the sentence that says how many members the year's count leaves out, or "" if it has them all."""
     count = uncounted_members(year).values("pk").count()
     if not count:
@@ -98,7 +98,7 @@ def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the members, and those of them that took part in something."""
     active, count = _participating_members_and_total(year)
     url = f"{reverse(MEMBER_LIST)}?on={year_end_or_today(year)}"
-    caveat = _undated_caveat(year)
+    caveat = undated_caveat(year)
     key_label = npgettext("below a number", "Member", "Members", count)
     rows = [ReportRow(_("Members"), [count], url, is_key=True, is_at_year_end=True, caveat=caveat, key_label=key_label)]
     # If not one member took part, then attendance and answers were not recorded in that year.

@@ -30,7 +30,7 @@ MOST_EMPLOYEES = 999_999
 SEPARATOR = "|"
 SIZES = [("", gettext_lazy("Not stated")), *YearlyFigures.Size.choices]
 # The section's letter may precede the four or six digits, and a pasted code may end with its title.
-ACTIVITY_CODE = re.compile(r"(?:[A-V][.-]?)?([0-9]{2})[.,]?([0-9]{2})(?:[.,]?([0-9]{2}))?\D*", re.IGNORECASE)
+ACTIVITY_CODE = re.compile(r"(?:[A-V][.-]?)?(?!00)([0-9]{2})[.,]?([0-9]{2})(?:[.,]?([0-9]{2}))?\D*", re.IGNORECASE)
 
 
 def _amount_field(label: StrOrPromise) -> AmountField:

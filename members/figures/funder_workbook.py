@@ -10,10 +10,11 @@ from cluster_portal.identity.current import identity
 from cluster_portal.reports.documents import render_workbook
 from cluster_portal.reports.parts import Listing
 from cluster_portal.reports.tables import ReportRow, Value
+from members.desk.reports import undated_caveat
 from members.figures.disclosure import published_totals
 from members.figures.totals import figure_label
-from members.figures.years import details_by_member, members_at_year_end, start_of_membership, year_end_or_today
-from members.models import Kind, YearlyFigures
+from members.figures.years import details_by_member, start_of_membership, year_end_or_today
+from members.models import Kind, Member, YearlyFigures
 
 
 def render_funder_workbook(year: int, projects: Counter[int]) -> tuple[bytes, int]:
@@ -26,7 +27,18 @@ def render_funder_workbook(year: int, projects: Counter[int]) -> tuple[bytes, in
     listing = Listing(_("Members"), _("Member"), columns, [*rows, *_total_rows(year)], has_words=True)
     heading = _("List of members on %(day)s") % {"day": date_format(year_end_or_today(year))}
     note = _("The size and the activity code are the last ones stated for this year or an earlier one.")
+    note = " ".join([note, *describe_gaps(year)])
     return render_workbook([listing], note, top_lines=[identity().name, heading]), len(rows)
+
+
+def describe_gaps(year: int) -> list[str]:
+    """Return sentences on what the workbook lacks. It has the same members as the report and the official list."""
+    sentences = []
+    if caveat := undated_caveat(year):
+        sentences.append(caveat)
+    if not published_totals(year):
+        sentences.append(_("No totals have been published for %(year)s.") % {"year": year})
+    return sentences
 
 
 def _member_rows(year: int, projects: Counter[int]) -> list[ReportRow]:
@@ -34,7 +46,7 @@ def _member_rows(year: int, projects: Counter[int]) -> list[ReportRow]:
     details = details_by_member(YearlyFigures.objects.filter(year__lte=year))
     sizes = {size.value: str(size.label) for size in YearlyFigures.Size}
     rows = []
-    for member in members_at_year_end(year).select_related("municipality").prefetch_related("steps"):
+    for member in Member.objects.on(day).select_related("municipality").prefetch_related("steps"):
         years = None
         if since := start_of_membership(member, day):
             years = day.year - since.year - ((day.month, day.day) < (since.month, since.day))

@@ -23,7 +23,7 @@ HINTS = {
     "turnover": gettext_lazy("Sales revenue without VAT."),
     "exports": gettext_lazy("The part of the turnover that came from abroad."),
     "research": gettext_lazy("Spending on research and development."),
-    "size_class": gettext_lazy("As in your SME declaration, with partner and linked enterprises."),
+    "size_class": gettext_lazy("As in your SME declaration, counting partner and linked enterprises."),
     "activity_code": gettext_lazy("For example, 25.11 or 251100."),
 }
 

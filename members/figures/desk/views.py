@@ -18,6 +18,7 @@ from members.figures.desk.asking import AskForFigures, classify_missing_figures
 from members.figures.desk.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals, may_put_year_on_home_page
 from members.figures.desk.rows import stored_rows, submitted_rows
 from members.figures.forms import SIZES, FiguresForm
+from members.figures.funder_workbook import describe_gaps
 from members.figures.publishing import lock_totals, review_totals
 from members.figures.years import chosen_year_or_404, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
@@ -151,6 +152,7 @@ def funder_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         refused=request.method == "POST",
         member_count=len(rows),
         sizes=SIZES,
+        gaps=describe_gaps(year),
         lacking=[figures.member for figures in rows if figures.lacks_details],
     )
 

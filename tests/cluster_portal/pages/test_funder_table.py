@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 from members.figures.publishing import publish_totals, withdraw_totals
 from members.models import Municipality, Transfer
 from tests.support import factories
-from tests.support.figures.factories import WORKBOOK, YEAR, answer, member
+from tests.support.figures.factories import FUNDER, WORKBOOK, YEAR, answer, member
 
 pytestmark = pytest.mark.django_db
 
@@ -38,6 +38,16 @@ def test_a_row_describes_a_member_in_the_chosen_year_and_the_download_is_logged(
     logged = Transfer.objects.get()
     assert logged.person == coordinator
     assert logged.rows == 1
+
+
+def test_the_workbook_has_the_members_of_the_official_list_and_says_what_it_lacks(desk):
+    member("Alfa")
+    member("Be datos", joined_on=None)
+    assert [row[0] for row in rows(desk)] == ["Alfa"]
+    *_rows, (note, *_empty) = sheet(desk).values
+    for text in (note, desk.get(FUNDER).text):
+        assert "įstojimo data nežinoma (1)" in text
+        assert f"{YEAR} m. bendros sumos nepaskelbtos." in text
 
 
 def test_only_full_years_of_membership_count(desk, coordinator, clock):

@@ -42,7 +42,7 @@ def test_a_code_is_read_as_people_type_it(typed, code):
     assert form.changes == {"activity_code": code}
 
 
-@pytest.mark.parametrize("typed", ["25", "1.11", "11100", "25.11, 28.99", "gamyba"])
+@pytest.mark.parametrize("typed", ["25", "00.00", "1.11", "11100", "25.11, 28.99", "gamyba"])
 def test_what_is_not_one_whole_code_is_refused(typed):
     assert list(FiguresForm({"activity_code": typed}, YearlyFigures()).errors) == ["activity_code"]
 

@@ -43,7 +43,7 @@ def test_a_project_is_previewed_and_published_and_emails_nobody(desk, client, me
     desk.post(publish, {"_now": "1", "to_members": "on", "is_mailed": "on"})
     mail_new_posts()
     shown = client.get("/en/projects/robotai/").text
-    assert ["From 1 March 2025" in shown, "€25,000,000.50" in shown, "Beta" in shown] == [True] * 3
+    assert ["from 1 March 2025" in shown, "€25,000,000.50" in shown, "Beta" in shown] == [True] * 3
     assert not OutgoingMail.objects.exists()
 
 
@@ -66,7 +66,7 @@ def test_a_change_of_members_is_logged_and_a_stale_form_does_not_undo_it(desk, m
     url = f"/admin/news/post/{project.pk}/change/"
     stale = {**filled_in(desk.get(url), "title_lt"), "title_lt": "Kitas"}
     edit(desk, project, project_members=[members["Beta"].pk])
-    assert "Pakeistas projekte dalyvaujančių narių sąrašas" in desk.get(f"/admin/log/?of=news.post:{project.pk}").text
+    assert "Pakeistas projekte dalyvaujančių narių sąrašas" in desk.get(f"/admin/news/post/{project.pk}/").text
     desk.post(url, filled_in(desk.post(url, stale), "title_lt"))
     project.refresh_from_db()
     assert (project.title_lt, names(project)) == ("Kitas", ["Beta"])
