@@ -46,7 +46,10 @@ OTHER_PAGES = {
         Page(_("Import members"), "admin:members_transfer_import", _for_area(DeskArea.MEMBERS)),
         Page(_("Upload bank statement"), "admin:fees-statement", may_open_fees),
     ],
-    "reports": [Page(_("Catalogue for a fair"), "admin:report-catalogue", _for_area(DeskArea.MEMBERS))],
+    "reports": [
+        Page(_("Catalogue for a fair"), "admin:report-catalogue", _for_area(DeskArea.MEMBERS)),
+        Page(_("Table for a funder"), "admin:report-funder", _for_area(DeskArea.MEMBERS)),
+    ],
     "settings": [
         *(Page(part.title, name, _for_area(DeskArea.SETTINGS)) for name, part in IDENTITY_TABS.items()),
         Page(_("Questions for applicants"), "admin:applications_formquestion_changelist", _for_area(DeskArea.SETTINGS)),

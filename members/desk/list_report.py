@@ -26,8 +26,7 @@ from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_todays_date
 from cluster_portal.reports.permissions import first_recorded_day
 from cluster_portal.reports.tables import ReportRow
-from members.desk.reports import uncounted_members_on
-from members.figures.years import start_of_membership
+from members.figures.years import start_of_membership, uncounted_members_on
 from members.models import Member, MemberEvent, MembershipStep
 
 Kind = MembershipStep.Kind

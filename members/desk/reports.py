@@ -21,7 +21,7 @@ from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPo
 from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, list_url
 from members.desk.involvement import participation_caveat, took_part_in_year_q
-from members.figures.years import year_end_or_today
+from members.figures.years import uncounted_members, undated_caveat, year_end_or_today
 from members.models import Member, ReceivedMessage
 
 if TYPE_CHECKING:
@@ -71,27 +71,6 @@ def _participating_members_and_total(year: int) -> tuple[list[int], int]:
     members = Member.objects.on(year_end_or_today(year)).order_by().annotate(took_part=took_part_in_year_q(year))
     took_part_by_pk = dict(members.values_list("pk", "took_part"))
     return [pk for pk, took_part in took_part_by_pk.items() if took_part], len(took_part_by_pk)
-
-
-def uncounted_members(year: int) -> QuerySet[Member]:
-    return uncounted_members_on(year_end_or_today(year))
-
-
-def uncounted_members_on(day: date) -> QuerySet[Member]:
-    """Return those that may have been members on the day, but were entered later without a joining date."""
-    if day == timezone.localdate():
-        return Member.objects.none()
-    is_member = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
-    left_later = Q(steps__kind="end", steps__joined_on=None, steps__day__gt=day)
-    return Member.objects.unmerged().filter(is_member | left_later).exclude(pk__in=Member.objects.on(day)).distinct()
-
-
-def undated_caveat(year: int) -> str:
-    """Return the sentence that says how many members the year's count leaves out, or "" if it has them all."""
-    count = uncounted_members(year).values("pk").count()
-    if not count:
-        return ""
-    return _("Members without a joining date (%(count)s) are not counted in %(year)s.") % {"count": count, "year": year}
 
 
 def figures(year: int) -> list[ReportRow]:

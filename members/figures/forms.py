@@ -1,7 +1,7 @@
 """The form for one member's figures of a year. It is a row of the desk's table, and the member's own form."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 MOST_EMPLOYEES = 999_999
 # This separates the figures in a hidden field.
 SEPARATOR = "|"
+ALL_NAMES = YearlyFigures.FIELDS + YearlyFigures.DETAILS
 SIZES = [("", gettext_lazy("Not stated")), *YearlyFigures.Size.choices]
 # The section's letter may precede the four or six digits, and a pasted code may end with its title.
 ACTIVITY_CODE = re.compile(r"(?:[A-V][.-]?)?(?!00)([0-9]{2})[.,]?([0-9]{2})(?:[.,]?([0-9]{2}))?\D*", re.IGNORECASE)
@@ -56,8 +57,9 @@ def fingerprint(*figures: Figure | str) -> str:
     return SEPARATOR.join(texts)
 
 
-def shown_values(figures: YearlyFigures) -> dict[str, Figure | str]:
-    return {name: getattr(figures, name) for name in YearlyFigures.FIELDS} | figures.details
+def shown_values(figures: YearlyFigures, names: Sequence[str]) -> dict[str, Figure | str]:
+    values = {name: getattr(figures, name) for name in YearlyFigures.FIELDS} | figures.details
+    return {name: values[name] for name in names}
 
 
 class FigureDoubt(NamedTuple):
@@ -86,11 +88,19 @@ class FiguresForm(Prompts, forms.Form):
     # These are the keys of the doubts that the user has already been asked about, separated by spaces.
     questioned = ShownStateField(required=False)
 
-    def __init__(self, data: Mapping[str, object] | None, figures: YearlyFigures, prefix: str | None = None) -> None:
-        """Create the form for `figures`, which need not have been stored yet."""
+    def __init__(
+        self,
+        data: Mapping[str, object] | None,
+        figures: YearlyFigures,
+        prefix: str | None = None,
+        names: Sequence[str] = ALL_NAMES,
+    ) -> None:
+        """Create the form with the fields in `names` for `figures`, which need not have been stored yet."""
         self.figures = figures
-        self.stored = shown_values(figures)
+        self.stored = shown_values(figures, names)
         super().__init__(data, prefix=prefix, initial={**self.stored, "seen": fingerprint(*self.stored.values())})
+        for name in set(ALL_NAMES) - set(names):
+            del self.fields[name]
         self.edited: list[str] = []
         self.changed_meanwhile: list[str] = []
         self.entered: dict[str, object] = {}

@@ -10,10 +10,9 @@ from cluster_portal.identity.current import identity
 from cluster_portal.reports.documents import render_workbook
 from cluster_portal.reports.parts import Listing
 from cluster_portal.reports.tables import ReportRow, Value
-from members.desk.reports import undated_caveat
 from members.figures.disclosure import published_totals
 from members.figures.totals import figure_label
-from members.figures.years import details_by_member, start_of_membership, year_end_or_today
+from members.figures.years import details_by_member, start_of_membership, undated_caveat, year_end_or_today
 from members.models import Kind, Member, YearlyFigures
 
 

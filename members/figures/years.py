@@ -7,6 +7,7 @@ from django.db.models import Q, QuerySet
 from django.http import Http404, HttpRequest
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from cluster_portal.reports.permissions import selectable_years
 from members.models import Member, MembershipStep, PublishedTotal, YearlyFigures
@@ -34,6 +35,27 @@ def members_during(year: int) -> QuerySet[Member]:
     """Return those who were members on any day of the year."""
     left = Member.objects.left(date(year, 1, 1), date(year, 12, 31))
     return Member.objects.filter(Q(pk__in=members_at_year_end(year).values("pk")) | Q(pk__in=left.values("pk")))
+
+
+def uncounted_members(year: int) -> QuerySet[Member]:
+    return uncounted_members_on(year_end_or_today(year))
+
+
+def uncounted_members_on(day: date) -> QuerySet[Member]:
+    """Return those that may have been members on the day, but were entered later without a joining date."""
+    if day == timezone.localdate():
+        return Member.objects.none()
+    is_member = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+    left_later = Q(steps__kind="end", steps__joined_on=None, steps__day__gt=day)
+    return Member.objects.unmerged().filter(is_member | left_later).exclude(pk__in=Member.objects.on(day)).distinct()
+
+
+def undated_caveat(year: int) -> str:
+    """Return the sentence that says how many members the year's count leaves out, or "" if it has them all."""
+    count = uncounted_members(year).values("pk").count()
+    if not count:
+        return ""
+    return _("Members without a joining date (%(count)s) are not counted in %(year)s.") % {"count": count, "year": year}
 
 
 def start_of_membership(member: Member, day: date) -> date | None:

@@ -2,7 +2,7 @@
 
 from django import template
 
-from members.desk.reports import uncounted_members
+from members.figures.years import uncounted_members
 
 register = template.Library()
 

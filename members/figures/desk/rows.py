@@ -40,7 +40,7 @@ def stored_rows(listed: Sequence[YearlyFigures], columns: Sequence[str]) -> list
     labels = _labels(columns)
     rows = []
     for figures in listed:
-        stored = shown_values(figures)
+        stored = shown_values(figures, columns)
         cells = [FigureCell(name, labels[name], _format_input(stored[name])) for name in labels]
         rows.append(FiguresRow(figures, cells, seen=fingerprint(*stored.values())))
     return rows

@@ -1,5 +1,6 @@
 """The desk's page of a year's figures: the totals, who has answered, and the table into which staff type."""
 
+from collections.abc import Sequence
 from functools import partial
 from operator import attrgetter
 
@@ -12,6 +13,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.desk import paging
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, submitted_data
+from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
 from members.figures.desk.asking import AskForFigures, classify_missing_figures
@@ -95,8 +97,8 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         page = paging.page_of_rows(request, rows, key=attrgetter("member_id"))
 
     if request.method == "POST":
-        forms = _submitted_forms(request.POST, rows)
-        _warn_of_removed_members(request, rows)
+        forms = _submitted_forms(request.POST, rows, YearlyFigures.FIELDS)
+        _warn_of_removed_members(request, rows, YearlyFigures.FIELDS)
         if all(form.is_valid() for form in forms):
             _save_changed_forms(request, forms)
             return redirect(table_url(year, page=request.POST.get("p", page.name)))
@@ -135,8 +137,8 @@ def funder_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     page = paging.page_of_rows(request, rows, key=attrgetter("member_id"))
     table = stored_rows(page.rows, YearlyFigures.DETAILS)
     if request.method == "POST":
-        forms = _submitted_forms(request.POST, rows)
-        _warn_of_removed_members(request, rows)
+        forms = _submitted_forms(request.POST, rows, YearlyFigures.DETAILS)
+        _warn_of_removed_members(request, rows, YearlyFigures.DETAILS)
         if all(form.is_valid() for form in forms):
             _save_changed_forms(request, forms)
             return redirect(reverse("admin:report-funder", query={"year": year, "p": request.POST.get("p", page.name)}))
@@ -145,6 +147,8 @@ def funder_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         request,
         "admin/members/figures/funder.html",
         FUNDER_TITLE,
+        section="reports",
+        back_link=Link(_("Reports"), reverse("admin:report-year")),
         year=year,
         years=offered_years(),
         rows=table,
@@ -167,17 +171,17 @@ def _has_submitted_row(data: QueryDict, member_id: int) -> bool:
     return f"{member_id}-seen" in data
 
 
-def _submitted_forms(data: QueryDict, rows: list[YearlyFigures]) -> list[FiguresForm]:
+def _submitted_forms(data: QueryDict, rows: list[YearlyFigures], columns: Sequence[str]) -> list[FiguresForm]:
     submitted = [figures for figures in rows if _has_submitted_row(data, figures.member_id)]
-    return [FiguresForm(data, figures, prefix=str(figures.member_id)) for figures in submitted]
+    return [FiguresForm(data, figures, prefix=str(figures.member_id), names=columns) for figures in submitted]
 
 
-def _warn_of_removed_members(request: HttpRequest, rows: list[YearlyFigures]) -> None:
+def _warn_of_removed_members(request: HttpRequest, rows: list[YearlyFigures], columns: Sequence[str]) -> None:
     """Quote what was typed for members that have dropped out of the year since the page was opened, as by a merge."""
     for member in Member.with_mistakes.exclude(pk__in=[figures.member_id for figures in rows]):
         if not _has_submitted_row(request.POST, member.pk):
             continue
-        form = FiguresForm(request.POST, YearlyFigures(), prefix=str(member.pk))
+        form = FiguresForm(request.POST, YearlyFigures(), prefix=str(member.pk), names=columns)
         if form.edited:
             typed = "; ".join(f"{form[name].label}: {form[name].data}" for name in form.edited)
             message = _("“%(member)s” is no longer among this year’s members, so this was not saved: %(typed)s")

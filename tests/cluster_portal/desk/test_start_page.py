@@ -133,7 +133,7 @@ def test_staff_get_only_the_figures_forms_and_lists_of_their_areas(desk):
     desk.force_login(factories.person(is_staff=True, desk_areas=["news"]))
     assert figures(desk) == [("Vykstančios paieškos", 1)]
     assert [entry.url for entry in desk.get("/admin/").context["new_entries"]] == [
-        f"/admin/news/post/add/?kind={kind}" for kind in ("news", "event", "call", "page")
+        f"/admin/news/post/add/?kind={kind}" for kind in ("news", "event", "call", "project", "page")
     ]
     assert desk.get(reverse("admin:to-do", args=["members-without-owner"])).status_code == 404
     desk.post(reverse("admin:snooze"), {"source": "members-without-owner", "record": "all"})

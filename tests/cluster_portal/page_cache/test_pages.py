@@ -338,6 +338,8 @@ def test_the_public_pages_are_these_and_no_others():
         "embed": set(),
         "personal-data": set(),
         "mark": set(),
+        "project": set(),
+        "projects": set(),
         "icon": set(),
         "embed-wall": {"founders"},
         "members:list": filters,

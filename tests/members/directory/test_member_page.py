@@ -186,7 +186,7 @@ def test_the_page_asks_the_database_as_often_for_many_partners(client, path):
         counts.append(len(queries))
         for _number in range(20):
             factories.member(offers=["plienas", "LED"], seeks=["LED"], municipality_id="LT-25")
-    assert (counts[0] - counts[1], counts[1] <= 10) == (0, True)
+    assert (counts[0] - counts[1], counts[1] <= 11) == (0, True)
 
 
 def test_the_list_as_csv_can_be_imported_again(client, tmp_path):

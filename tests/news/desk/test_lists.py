@@ -97,7 +97,7 @@ def test_an_empty_list_says_so_and_offers_a_new_post_of_its_kind(desk, url, kind
         ("", {"news"}),
         ("?o=1&p=1", {"news"}),
         ("?state=events", {"event"}),
-        ("?state=projects", {"call"}),
+        ("?state=projects", {"project"}),
         ("?state=published", {"news", "event", "call"}),
         ("?q=Stendas", {"call"}),
     ],
@@ -105,7 +105,8 @@ def test_an_empty_list_says_so_and_offers_a_new_post_of_its_kind(desk, url, kind
 def test_the_news_are_plain_news_until_a_filter_or_a_search_asks_for_more(desk, query, slugs):
     Post.objects.create(slug="news", title_lt="Alfa", body_lt="Tekstas", status="published")
     factories.event("event")
-    factories.call("call", outcome="Bendras stendas")
+    factories.call("call")
+    factories.project("project")
     assert {post.slug for post in desk.get(NEWS + query).context["cl"].result_list} == slugs
 
 

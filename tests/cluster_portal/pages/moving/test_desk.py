@@ -116,7 +116,7 @@ def test_tests_stay_behind_with_their_posts_pictures_notes_and_own_tags(moving, 
         Post.objects.create(slug="apie-bandyma", title_lt="Bandymas", body_lt="Tekstas", member=test)
         ticks |= {"members": test.pk, "posts": Post.objects.get(slug="paroda").pk}
     assert not Member.with_mistakes.filter(name__in=["Bandymas", "Klaida", "Dvynys"])
-    assert {post.slug for post in Post.objects.all()} == {"istatai", "stendas"}
+    assert {post.slug for post in Post.objects.all()} == {"istatai", "robotai", "stendas"}
     assert list(Tag.meant_by(["bendra", "asdf", "qwerty"])) == ["bendra"]
     assert Note.objects.count() == 1
     assert not Picture.objects.exists()
