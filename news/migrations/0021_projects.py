@@ -139,16 +139,6 @@ class Migration(migrations.Migration):
             name='post',
             field=models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='partners', to='news.post', verbose_name='project'),
         ),
-        migrations.AlterField(
-            model_name='post',
-            name='outcome_on',
-            field=models.DateField(blank=True, null=True, verbose_name='date of the outcome'),
-        ),
-        migrations.AlterField(
-            model_name='postevent',
-            name='outcome_on',
-            field=models.DateField(blank=True, null=True, verbose_name='date of the outcome'),
-        ),
         pgtrigger.migrations.AddTrigger(
             model_name='post',
             trigger=pgtrigger.compiler.Trigger(name='insert_insert', sql=pgtrigger.compiler.UpsertTriggerSql(func='INSERT INTO "news_postevent" ("admits_guests", "answer_by", "body_en", "body_lt", "budget", "cancelled_at", "corrections_en", "corrections_lt", "ends_at", "ends_on", "eu_support", "head_count", "hides_members", "id", "invited_area_id", "is_call", "is_closed_early", "is_event", "is_from_member", "is_joint_project", "is_mailed", "is_page", "is_project", "is_survey", "last_day", "linked_from", "member_id", "members_only", "offers", "online_url", "outcome", "outcome_on", "outside_partners", "pgh_context_id", "pgh_created_at", "pgh_label", "pgh_obj_id", "places", "position", "programme_en", "programme_lt", "published_at", "questions", "shares_answers", "short_title_en", "short_title_lt", "slug", "starts_at", "starts_on", "status", "summary_en", "summary_lt", "title_en", "title_lt", "venue") VALUES (NEW."admits_guests", NEW."answer_by", NEW."body_en", NEW."body_lt", NEW."budget", NEW."cancelled_at", NEW."corrections_en", NEW."corrections_lt", NEW."ends_at", NEW."ends_on", NEW."eu_support", NEW."head_count", NEW."hides_members", NEW."id", NEW."invited_area_id", NEW."is_call", NEW."is_closed_early", NEW."is_event", NEW."is_from_member", NEW."is_joint_project", NEW."is_mailed", NEW."is_page", NEW."is_project", NEW."is_survey", NEW."last_day", NEW."linked_from", NEW."member_id", NEW."members_only", NEW."offers", NEW."online_url", NEW."outcome", NEW."outcome_on", NEW."outside_partners", _pgh_attach_context(), NOW(), \'insert\', NEW."id", NEW."places", NEW."position", NEW."programme_en", NEW."programme_lt", NEW."published_at", NEW."questions", NEW."shares_answers", NEW."short_title_en", NEW."short_title_lt", NEW."slug", NEW."starts_at", NEW."starts_on", NEW."status", NEW."summary_en", NEW."summary_lt", NEW."title_en", NEW."title_lt", NEW."venue"); RETURN NULL;', hash='99aaf0a56e9d605d8194f2aeb036606cbfe114e3', operation='INSERT', pgid='pgtrigger_insert_insert_92931', table='news_post', when='AFTER')),

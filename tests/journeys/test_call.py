@@ -1,4 +1,4 @@
-"""Browser test of a call for partners from its email to its outcome, with a real worker and SMTP server."""
+"""Browser test of a call for partners from its email to its project, with a real worker and SMTP server."""
 
 import re
 from datetime import timedelta
@@ -79,13 +79,16 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     hand.open("Bendras stendas")
     hand.press("link", "Įrašyti rezultatą")
     desk.locator("[name=outcome]").fill("Stende dalyvavo du nariai. " + "Sulaukta daug užsakymų. " * 8)
-    hand.press("checkbox", "Alfa")
     hand.press("button", "Išsaugoti rezultatą")
-    expect(desk.locator("#outcome")).to_contain_text(re.compile("Stende dalyvavo du nariai.*Alfa", re.DOTALL))
+    hand.press("checkbox", "Alfa")
+    hand.press("button", "Paskelbti…")
+    hand.press("button", "Paskelbti dabar")
+    hand.said("Paskelbta")
     member.reload()
     expect(member.locator(".call")).to_contain_text("Stende dalyvavo du nariai.")
     # A long outcome must not push the names of the members out of sight.
     desk.set_viewport_size({"width": 1280, "height": 800})
     desk.goto(f"/admin/reports/year/?year={timezone.localdate().year}")
     projects = desk.locator("section", has=desk.get_by_role("heading", name="Bendri narių projektai"))
+    expect(projects).to_contain_text(re.compile("Stende dalyvavo du nariai.*Alfa", re.DOTALL))
     assert projects.evaluate("box => box.scrollWidth <= box.clientWidth")

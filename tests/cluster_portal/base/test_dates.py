@@ -31,9 +31,10 @@ DAYS_OF_STEPS = {
 }
 
 
-# These are future dates that their forms check, or due dates that the portal calculates. No other day may be to come.
+# These are future dates that their forms check, or due dates that the portal calculates. A project may be planned too.
 TO_COME = (".answer_by", ".due_on", ".deferred_until", ".desk_until", "Departure.day", ".confirmed_day", ".last_day")
-PAST = [name for name in (*DAYS, *DAYS_OF_STEPS) if not name.endswith(TO_COME)]
+OF_PROJECTS = (".starts_on", ".ends_on")
+PAST = [name for name in (*DAYS, *DAYS_OF_STEPS) if not name.endswith(TO_COME + OF_PROJECTS)]
 
 
 @pytest.mark.parametrize("name", PAST)

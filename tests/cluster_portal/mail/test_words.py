@@ -88,6 +88,7 @@ def test_the_english_of_the_emails_is_spelled_right():
         "online",
         "cancelled",
         "iban",
+        "evrk",
         "pdf",
         "recognise",
         "enquiry",
