@@ -10,6 +10,7 @@ from django.utils.safestring import SafeString
 
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import unaccented_lower_words
+from cluster_portal.base.uploads.light_copies import JPEG_SUFFIX
 from cluster_portal.base.uploads.photos import dimensions_from_name
 from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org, social_image
@@ -57,7 +58,8 @@ def article_context(post: Post, readable: PostQuerySet) -> dict[str, Any]:
     picture = post.first_picture
     # The service that makes a preview is not logged in, so it could not fetch the picture of a members-only post.
     if picture and not post.members_only:
-        context["shared_picture"] = (reverse("media", args=[picture.name]), *dimensions_from_name(picture.name))
+        jpeg_url = reverse("media", args=[picture.name + JPEG_SUFFIX])
+        context["shared_picture"] = (jpeg_url, *dimensions_from_name(picture.name))
         context["shared_picture_alt"] = picture.alt
     return context
 

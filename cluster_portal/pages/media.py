@@ -7,7 +7,7 @@ from django.core.exceptions import SuspiciousFileOperation
 from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase, HttpResponseNotModified
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.uploads.light_copies import open_picture
+from cluster_portal.base.uploads.light_copies import open_picture, stored_photo_name
 from cluster_portal.base.uploads.photos import SMALL_ENDING, large_file_name
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member
@@ -38,9 +38,9 @@ def serve_picture(request: HttpRequest, name: str) -> HttpResponseBase:
         raise Http404
     folder, extension = match.groups()
     if folder == "news":
-        headers = _post_picture_headers_or_404(request, name)
+        headers = _post_picture_headers_or_404(request, stored_photo_name(name))
     elif folder == "photos":
-        headers = _member_photo_headers_or_404(request, name)
+        headers = _member_photo_headers_or_404(request, stored_photo_name(name))
     else:
         headers = FOR_A_YEAR
     if request.headers.get("If-None-Match") == ETAG:

@@ -96,7 +96,7 @@ def test_the_first_photograph_is_shared_and_is_in_the_linked_data(client, settin
     assert "/nariai/alfa/share.png" in client.get("/nariai/alfa/").text
     urls = [settings.SITE_URL + photo.url for photo in add_photos(member, 2)]
     page = markup(client.get("/nariai/alfa/"))
-    assert re.findall(r'"og:image(?::width|:height)?" content="([^"]+)"', page) == [urls[0], "1440", "960"]
+    assert re.findall(r'"og:image(?::width|:height)?" content="([^"]+)"', page) == [f"{urls[0]}.jpg", "1440", "960"]
     [block] = re.findall(r'<script type="application/ld\+json">(.*?)</script>', page)
     organisation = json.loads(block)["@graph"][0]
     assert (organisation["image"], organisation["hasCertification"][0]["name"]) == (urls, "ISO 9001")
