@@ -11,6 +11,7 @@ from members.models import User
 from news.mail import emails
 from news.mail.confirmations import registration_confirmations
 from news.models import Post, PostQuerySet
+from news.newsletter.posts import recall_newsletters_with
 from news.proposals.emails import cancel_publication_email
 
 
@@ -64,13 +65,16 @@ def take_back(posts: PostQuerySet) -> tuple[list[Post], int]:
     """
     published = posts.exclude(status=Post.Status.DRAFT).select_for_update(of=("self",))
     drafts = [post for post in published if not expects_people(post)]
+    cancelled = 0
     for post in drafts:
         post.status = Post.Status.DRAFT
         post.mailed_at = None
         post.to_members_by = None
         post.save()
         registration_confirmations(post.pk).recall()
-    return drafts, sum(emails.cancel_unsent_announcements(post) + cancel_publication_email(post) for post in drafts)
+        cancelled += emails.cancel_unsent_announcements(post) + cancel_publication_email(post)
+        cancelled += recall_newsletters_with(post)
+    return drafts, cancelled
 
 
 def expects_people(post: Post) -> bool:

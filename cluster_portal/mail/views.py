@@ -5,6 +5,7 @@ from typing import Any
 
 from csp.constants import NONE, SELF, UNSAFE_INLINE
 from csp.decorators import csp_replace
+from django.conf import settings
 from django.contrib import messages
 from django.core import signing
 from django.core.exceptions import PermissionDenied
@@ -52,11 +53,13 @@ def render_in_language(
 def iframe_response(request: HttpRequest, body: str, content_type: str = "text/html") -> HttpResponseBase:
     """Return a response that shows an email's body in an iframe on one of the portal's own pages.
 
-    Its Content Security Policy allows inline styles, but no scripts and no further requests.
+    Its Content Security Policy allows inline styles, and the portal's own pictures, but nothing else.
     """
+    pictures = settings.SITE_URL + settings.MEDIA_URL
+    policy = {"default-src": [NONE], "img-src": [pictures], "style-src": [UNSAFE_INLINE], "frame-ancestors": [SELF]}
 
     @xframe_options_sameorigin
-    @csp_replace({"default-src": [NONE], "style-src": [UNSAFE_INLINE], "frame-ancestors": [SELF]})
+    @csp_replace(policy)
     def view(request: HttpRequest) -> HttpResponse:
         return HttpResponse(body, content_type=f"{content_type}; charset=utf-8")
 
@@ -82,24 +85,35 @@ def iframe_errors_response(request: HttpRequest, form: BaseForm) -> HttpResponse
 def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
     """Show the page behind an email's unsubscribe link, and on POST unsubscribe or subscribe again.
 
-    The signed `token` names the email address and the category of email. The URL has no language prefix. The page uses
-    the language of the email that contained the link, or the browser's language if the token is invalid.
+    The signed `token` names the email address and the category of email. A newsletter's has a further part, and also
+    stops the other list by which it would come. The URL has no language prefix. The page uses the language of the email
+    that contained the link, or the browser's language if the token is invalid.
     """
     try:
-        address, announcement, language = signing.Signer(salt=LEAVE_SALT).unsign_object(token)
+        address, announcement, language, *stops_both = signing.Signer(salt=LEAVE_SALT).unsign_object(token)
     except signing.BadSignature:
         why = NOT_VALID if token else OPEN_AGAIN
         browser_language = translation.get_language_from_request(request)
         return render_in_language(browser_language, request, "mail/leave.html", {"why": why}, status=404)
+    lists = [announcement]
+    other_list = _other_list_with_news(address, announcement)
+    if stops_both and other_list:
+        lists.append(other_list)
     if request.method == "POST":
-        Subscription.objects.choose(address, announcement, wanted=request.POST.get("again") == "1", language=language)
+        for name in lists:
+            Subscription.objects.choose(address, name, wanted=request.POST.get("again") == "1", language=language)
         if "List-Unsubscribe" not in request.POST:
             return HttpResponseRedirect(request.path, status=303)
+    refused = Subscription.objects.filter(address=address, wanted=False).values_list("announcement", flat=True)
+    still_sent = [name for name in lists if name not in refused]
+    if stops_both:
+        lists = [name for name in (Announcement.MAILINGS, Announcement.NEWS) if name in refused]
+        other_list = ""
     context = {
         "address": address,
-        "announcement": Announcement(announcement).full_label,
-        "has_left": Subscription.objects.filter(address=address, announcement=announcement, wanted=False).exists(),
-        "other_list": _other_list_with_news(address, announcement),
+        "announcements": [Announcement(name).full_label for name in still_sent or lists],
+        "has_left": not still_sent,
+        "other_list": other_list,
     }
     response = render_in_language(language, request, "mail/leave.html", context)
     response["X-Robots-Tag"] = "noindex"

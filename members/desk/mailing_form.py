@@ -25,13 +25,16 @@ from members.models import Mailing, Representative
 # The typed text is validated against this kind of email, which allows no placeholders.
 WITHOUT_PLACEHOLDERS = EmailKind("", "", ())
 # The form has only those of these fields that its `Addressees` ask for.
-OPTIONAL_FIELDS = ("groups", "roles", "untranslated", "duty")
+OPTIONAL_FIELDS = ("groups", "posts", "roles", "untranslated", "duty")
 
 
 class MailingForm(EditForm):
     """The form for a mailing. It needs a subject and a text in at least one language."""
 
     groups = forms.MultipleChoiceField(label=_("Who gets it"), widget=forms.CheckboxSelectMultiple)
+    posts = forms.TypedMultipleChoiceField(
+        label=_("What it includes"), coerce=int, widget=forms.CheckboxSelectMultiple, required=False
+    )
     roles = forms.MultipleChoiceField(
         label=_("To everybody with a role"),
         choices=Representative.Role.choices,
@@ -83,6 +86,7 @@ class MailingForm(EditForm):
         new_files.widget.attrs["data-too-much"] = (
             gettext("An email can carry %(size)s in all. Choose fewer or smaller files.") % limit
         )
+        addressees.adapt_form(self)
 
     def clean(self) -> dict[str, Any]:
         """Require a subject and a text together, in at least one language, and refuse placeholders such as {name}."""
@@ -126,7 +130,7 @@ class MailingForm(EditForm):
 
     def save_files(self) -> None:
         files = self.remaining_files()
-        for upload in self.cleaned_data["new_files"]:
+        for upload in self.cleaned_data.get("new_files", []):
             file = MailFile()
             file.keep(*upload)
             files.append(file)

@@ -3,20 +3,26 @@
 from collections.abc import Callable, Iterable
 from dataclasses import astuple
 from hashlib import sha256
+from itertools import product
 
 from django.db import transaction
 from django.db.models import QuerySet
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import TEST, Announcement, MailFile
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
+from cluster_portal.mail.outbox import (
+    Letter,
+    MailPreview,
+    Recipient,
+    batching_emails,
+    deduplicate_recipients,
+    queue_mails,
+)
 from cluster_portal.mail.words import Words, valid_wording_by_language
 from members.addressees import Addressees, Readers, addressees_of
 from members.mail.mailing_recipients import find_recipients_and_left_out
@@ -65,7 +71,7 @@ def _representatives_as_recipients(member: Member, roles: list[str] | None) -> l
 class ChosenMembers(Addressees):
     """The representatives of the members that a mailing lists."""
 
-    area = DeskArea.MEMBERS
+    areas = (DeskArea.MEMBERS,)
     title = gettext_lazy("Write to members")
 
     @property
@@ -78,10 +84,6 @@ class ChosenMembers(Addressees):
         if self.mailing.duty:
             return _("Mandatory notice")
         return _("To members")
-
-    @property
-    def back_link(self) -> Link:
-        return Link(_("Emails"), reverse("admin:members_mailing_changelist"))
 
     def readers(self) -> Readers:
         """Return everybody who has one of the chosen roles or, if no role is chosen, one person of each member."""
@@ -112,7 +114,7 @@ class ChosenMembers(Addressees):
         text = wording.text.replace(TEXT, getattr(self.mailing, f"text_{language}"))
         return Words(getattr(self.mailing, f"subject_{language}"), text)
 
-    def outbox_arguments(self) -> dict[str, object]:
+    def outbox_arguments(self, edition: str) -> dict[str, object]:
         """Give the emails the mailing's own topic, and the chosen roles at the chosen members."""
         roles = roles_for_mailing(self.mailing, self.mailing.members.values_list("pk", flat=True))
         return {"context": {"mailing": self.mailing}, "topic": self.mailing.topic, "roles": roles}
@@ -141,13 +143,14 @@ def _queue_mailing(
     """
     addressees = addressees_of(mailing)
     wordings = valid_wording_by_language(KINDS[addressees.template])
-    put(
-        recipients=to,
-        template=addressees.template,
-        words={language: addressees.words(language, wording) for language, wording in wordings.items()},
-        files=list(mailing.files.all()),
-        **{**addressees.outbox_arguments(), **options},
-    )
+    for edition in addressees.editions:
+        put(
+            recipients=[person for person in to if person.edition == edition],
+            template=addressees.template,
+            words={language: addressees.words(language, wording) for language, wording in wordings.items()},
+            files=list(mailing.files.all()),
+            **{**addressees.outbox_arguments(edition), **options},
+        )
 
 
 def render_emails_for(mailing: Mailing, recipients: list[Recipient]) -> list[Letter]:
@@ -169,7 +172,7 @@ def describe_send_obstacle(mailing: Mailing, recipients: list[Recipient]) -> str
         return _("This email was sent already, on %(day)s.") % {"day": short_date(moment)}
     if not recipients:
         return _("Nobody would get it, so it cannot be sent.")
-    return ""
+    return addressees_of(mailing).obstacle()
 
 
 def send_mailing(mailing: Mailing, by: User, shown: str | None = None) -> int:
@@ -179,16 +182,16 @@ def send_mailing(mailing: Mailing, by: User, shown: str | None = None) -> int:
     user saw (see `preview_checksum`). If it is given and the emails or recipients have changed since, MailingRefused is
     raised too.
     """
-    with transaction.atomic():
+    with transaction.atomic(), batching_emails() as batch:
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)
         recipients = addressees_of(locked).readers().recipients
         if why := describe_send_obstacle(locked, recipients):
             raise MailingRefused(why)
-        if shown is not None and shown != preview_checksum(locked, render_emails_for(locked, recipients)):
+        send_mailing_unchecked(locked, by, recipients)
+        if shown is not None and shown != preview_checksum(locked, batch.letters):
             raise MailingRefused(
                 _("The email, or who gets it, has changed since you looked. Nothing was sent: look at it again.")
             )
-        send_mailing_unchecked(locked, by, recipients)
     return len(recipients)
 
 
@@ -218,10 +221,10 @@ def _members_without_recipients(mailing: Mailing, recipients: list[Recipient]) -
 
 
 def send_test(mailing: Mailing, to: User) -> None:
-    """Queue a test of the mailing for one staff member, in each language that it has."""
-    for language in mailing.languages:
-        key = f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}"
-        tester = Recipient(to.email, language, str(to))
+    """Queue a test of the mailing for one staff member, in each edition and language that it has."""
+    for edition, language in product(addressees_of(mailing).editions, mailing.languages):
+        key = f"{mailing.topic}:test:{edition}{language}:{timezone.now().isoformat()}"
+        tester = Recipient(to.email, language, str(to), edition=edition)
         _queue_mailing(
             mailing,
             [tester],

@@ -20,7 +20,8 @@ TO_MEMBERS = Q(about="") | Q(about__startswith=f"{MEMBERS_OF_EVENT}:")
 class Mailing(models.Model):
     """An email that the coordinator writes. It is a draft until it is sent, and then a record of what was sent.
 
-    It goes to `members`, or to those who responded to the event or call that it is `about`. See `addressees.py`.
+    It goes to `members`, to those who responded to the event or call that it is `about`, or to the readers of the
+    newsletter. See `addressees.py`.
     """
 
     class Untranslated(models.TextChoices):
@@ -31,10 +32,12 @@ class Mailing(models.Model):
 
     # This is a label such as "event:12", because this package does not know posts. It is empty if no post is concerned.
     about = models.CharField(_("concerns"), max_length=100, blank=True, default="", db_default="", db_index=True)
-    # These name the chosen groups of an event's participants, such as "attended".
+    # These name the chosen groups of an event's participants, such as "attended", or a newsletter's lists.
     groups = ArrayField(
         models.CharField(max_length=20), verbose_name=_("to whom"), default=list, db_default=[], blank=True
     )
+    # These are the primary keys of a newsletter's posts.
+    posts = ArrayField(models.BigIntegerField(), verbose_name=_("news posts"), default=list, db_default=[], blank=True)
     members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members"))
     # These are the `members` of which nobody was sent the email.
     missed_members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members left out"))

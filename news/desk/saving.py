@@ -8,6 +8,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from news.desk.forms import PostForm
 from news.mail import emails
 from news.models import Post, Proposal
+from news.newsletter.posts import recall_newsletters_with
 from news.pictures import delete_pictures_no_longer_used
 from news.proposals.desk.editing_first import ProposedPostForm, requested_proposal_pk
 from news.proposals.discarding import delete_proposals
@@ -65,10 +66,14 @@ def _warn_of_reused_slug(request: HttpRequest, post: Post) -> None:
 def _handle_visibility_change(request: HttpRequest, post: Post) -> None:
     """Warn the coordinator that a published post has become members-only or public.
 
-    If it became members-only, also cancel its unsent emails to subscribers who may not read it.
+    If it became members-only, also cancel its unsent emails to subscribers who may not read it, and the unsent
+    newsletters that include it.
     """
     if post.members_only:
         emails.cancel_unsent_to_non_members(post)
+        if count := recall_newsletters_with(post):
+            message = gettext("Unsent copies of a newsletter with this post were cancelled: %(count)d.")
+            messages.warning(request, message % {"count": count})
         message = gettext(
             "Only members see the post now. Copies that others made while it was public cannot be recalled."
         )

@@ -19,6 +19,7 @@ from cluster_portal.mail.placeholders import (
 )
 from cluster_portal.mail.topics import Topics
 from cluster_portal.mail.words import LongText
+from members.people.mail_kinds import TEXT
 from news import text
 from news.mail import email_text
 from news.mail.confirmations import LINK_LIFETIME_SECONDS
@@ -101,6 +102,15 @@ WHOLE_TEXT = Placeholder(
 )
 
 
+NEWSLETTER_POSTS = Placeholder(
+    "posts",
+    _("the chosen news, events and partner searches"),
+    _("The chosen posts stand here."),
+    context_value_getter("posts"),
+    required=True,
+)
+
+
 def post_url(context: Context) -> str:
     """Return the URL of the post. A test email links to the post's preview instead."""
     return context.get("page") or context["post"].emailed_link()
@@ -123,6 +133,13 @@ KINDS = [
             SUMMARY,
             link_placeholder("post", _("link: the news post"), LINK),
         ),
+        reason=SUBSCRIBED,
+        announcement=Announcement.NEWS,
+    ),
+    EmailKind(
+        "news/emails/newsletter",
+        _("Newsletter"),
+        (TEXT, NEWSLETTER_POSTS),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
     ),

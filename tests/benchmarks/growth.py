@@ -4,6 +4,7 @@ Run as a program, it prints the median milliseconds as JSON: `python -m tests.be
 """
 
 import json
+import re
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from datetime import date
@@ -35,6 +36,7 @@ WEEKLY_MS = 500
 SEARCH_MS = 150
 ANSWER_MS = 100
 RESULT_MS = 300
+SENDING_MS = 1000
 # A word of every note, a name in the other order, a phone number and a question.
 SEARCHES = ("mokesčiai", "Petraitis Jonas", "8 612 00007", "kaip pakeisti banko sąskaitą")
 
@@ -172,6 +174,56 @@ def report_projects(stopwatch: Stopwatch) -> None:
         assert response.status_code == 200
 
 
+def draft_newsletter():
+    """Return a coordinator's client, and the preview of a newsletter of 20 posts to members and 1,000 subscribers."""
+    from cluster_portal.mail.models import Subscription
+    from members.models import Mailing
+    from tests.support import factories
+    from tests.support.news.posts import make_post
+
+    create_owners()
+    Subscription.objects.bulk_create(
+        Subscription(address=f"s{number}@example.org", announcement="news", wanted=True, language=language)
+        for number, language in zip(range(1000), cycle(["lt", "lt", "en"]))
+    )
+    posts = [
+        make_post(f"naujiena-{number}", body_lt=f"Klasterio **{number}** naujiena. " * 100) for number in range(10)
+    ]
+    posts += [factories.event(f"renginys-{number}", members_only=number < 3) for number in range(10)]
+    coordinator = new_coordinator()
+    mailing = Mailing.objects.create(
+        about="newsletter",
+        author=coordinator,
+        groups=["members", "subscribers"],
+        posts=[post.pk for post in posts],
+        subject_lt="Sausis klasteryje",
+        text_lt="Metus pradedame mokymais.",
+    )
+    return client_of(coordinator), mailing.get_absolute_url()
+
+
+def preview_newsletter(stopwatch: Stopwatch) -> None:
+    desk, preview = draft_newsletter()
+    pages = {
+        "a newsletter's form": reverse("admin:news_post_newsletter"),
+        "a newsletter's preview with 1,000 subscribers": preview,
+        "one edition in that preview": preview.replace("send/", "letter/lt/?edition=subscribers"),
+    }
+    for name, url in pages.items():
+        with stopwatch.timing(name):
+            response = desk.get(url)
+        assert response.status_code == 200
+
+
+def send_newsletter(stopwatch: Stopwatch) -> None:
+    from cluster_portal.mail.models import OutgoingMail
+
+    desk, preview = draft_newsletter()
+    [seen] = re.findall(r'name="send" value="(\w+)"', desk.get(preview).text)
+    stopwatch.submit("sending a newsletter with 1,000 subscribers", desk, preview, send=seen)
+    assert OutgoingMail.objects.filter(kind="newsletter").count() > 1000
+
+
 def import_again(stopwatch: Stopwatch) -> None:
     """Upload the members' own export, in which every tenth has a new number of employees, and save those."""
     from members.models import Member, Upload
@@ -189,13 +241,14 @@ def import_again(stopwatch: Stopwatch) -> None:
     assert not changed.exclude(employees=777).exists()
 
 
-WEEKLY = (keep_prospects, invite_group, download_result, report_projects)
+WEEKLY = (keep_prospects, invite_group, download_result, report_projects, preview_newsletter)
 OCCASIONAL = (import_again, send_notices, ask_for_figures)
 MOST_MS = {
     search_desk: SEARCH_MS,
     answer_survey: ANSWER_MS,
     register_with_replies: ANSWER_MS,
     read_result: RESULT_MS,
+    send_newsletter: SENDING_MS,
     **dict.fromkeys(WEEKLY, WEEKLY_MS),
 }
 

@@ -83,6 +83,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     coordinator.press("Continue: review before sending")
     yield "email", 672
 
+    coordinator.follow("Emails", "New newsletter")
+    yield "newsletter", 800
+
     coordinator.follow("Reports", "Catalogue for a fair")
     yield "catalogue", 340
 

@@ -1,0 +1,1 @@
+"""The newsletter: a mailing to members and subscribers that gathers several posts."""

@@ -1,0 +1,147 @@
+"""Which posts a newsletter can include, how it shows them, and what happens when one of them is withdrawn."""
+
+import re
+from collections.abc import Iterable
+from datetime import timedelta
+from math import ceil
+from typing import NamedTuple
+
+from django.conf import settings
+from django.db.models import Q
+from django.template.loader import render_to_string
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.html import format_html
+from django.utils.safestring import mark_safe
+from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.text.plain import html_to_email_text
+from cluster_portal.base.uploads.light_copies import JPEG_SUFFIX
+from cluster_portal.base.uploads.photos import dimensions_from_name, small_copy_name
+from cluster_portal.base.uploads.reencoding import SMALL_SIDE
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.mail.models import NEWSLETTER, OutgoingMail
+from cluster_portal.mail.words import LongText
+from members.models import Mailing
+from members.staff_tasks import add_task
+from news.mail.audiences import mails_with_key
+from news.models import Post, PostQuerySet
+
+# The first newsletter has the news of this period. Later ones offer it too, for a second one to the other list.
+MONTH = timedelta(days=31)
+PICTURE_SIDE = 140
+RECALLED = _(
+    "Decide whether to write the newsletter again. Its unsent copies were cancelled (%(count)d), because a post in it"
+    " was unpublished or restricted to members: “%(title)s”."
+)
+
+
+class Choice(NamedTuple):
+    """A post in the newsletter's form."""
+
+    pk: int
+    label: str
+    is_ticked: bool
+
+
+class Thumbnail(NamedTuple):
+    url: str
+    width: int
+
+
+def sort_under_headings(posts: PostQuerySet) -> dict[str, list[Post]]:
+    """Return the news, the coming events and the open calls among the posts. A heading without any is left out."""
+    posts = posts.select_related("member", "invited_area")
+    sections = {
+        gettext("News"): posts.plain_news(),
+        gettext("Upcoming events"): posts.upcoming(),
+        pgettext("in a newsletter", "Open partner searches"): posts.open_calls(),
+    }
+    return {heading: list(found) for heading, found in sections.items() if found}
+
+
+def choices_under_headings(chosen: list[int]) -> dict[str, list[Choice]]:
+    """Return the posts to offer, including the `chosen` ones of a draft that can still be sent."""
+    month_ago = timezone.now() - MONTH
+    # A post that appeared while the last newsletter was a draft was not offered then.
+    last = _last_newsletter() or Mailing(created_at=month_ago)
+    too_old = Post.objects.plain_news().filter(published_at__lt=min(last.created_at, month_ago)).exclude(pk__in=chosen)
+    offered = Post.objects.live().exclude(pk__in=too_old)
+    earlier = offered.plain_news().filter(Q(published_at__lt=last.created_at) | Q(pk__in=last.posts))
+    sections = sort_under_headings(offered.exclude(pk__in=earlier))
+    if earlier:
+        sections[gettext("Earlier news")] = list(earlier)
+    emailed = _emailed_pks(post for posts in sections.values() for post in posts)
+    choices: dict[str, list[Choice]] = {heading: [] for heading in sections}
+    for heading, posts in sections.items():
+        for post in posts:
+            label = _label(post, is_emailed=post.pk in emailed, was_included=post.pk in last.posts)
+            choices[heading].append(Choice(post.pk, label, is_ticked=not post.invited_area_id and post not in earlier))
+    return choices
+
+
+def _last_newsletter() -> Mailing | None:
+    """Return the newest newsletter that was sent. One whose copies were all cancelled does not count."""
+    for mailing in Mailing.objects.filter(about=NEWSLETTER).exclude(sent_at=None):
+        if mailing.mails().exclude(status=OutgoingMail.Status.DISCARDED).exists():
+            return mailing
+    return None
+
+
+def _emailed_pks(posts: Iterable[Post]) -> set[int]:
+    """Return the primary keys of those posts that were emailed by themselves."""
+    mails = mails_with_key(*(post.topic for post in posts)).exclude(status=OutgoingMail.Status.DISCARDED)
+    keys = mails.order_by().values_list("occasion", flat=True).distinct()
+    return {int(key.split(":")[1]) for key in keys}
+
+
+def _label(post: Post, *, is_emailed: bool, was_included: bool) -> str:
+    facts = [short_date(timezone.localtime(post.listed_at)), post.group_line]
+    if post.members_only:
+        facts.append(gettext("For members only"))
+    if is_emailed:
+        facts.append(gettext("Already emailed"))
+    if was_included:
+        facts.append(gettext("In the last newsletter"))
+    return format_html('<span>{} <small class="meta">{}</small></span>', post.title, " · ".join(filter(None, facts)))
+
+
+def render_posts(posts: PostQuerySet) -> LongText:
+    """Render the posts for an email in the active language."""
+    sections = [
+        (heading, [(post, _thumbnail(post)) for post in found]) for heading, found in sort_under_headings(posts).items()
+    ]
+    indented = render_to_string("news/emails/newsletter.html", {"sections": sections})
+    # The template's indentation would be a third of the email's size.
+    html = mark_safe(re.sub(r"\n[ \n]*", " ", indented))
+    text = html_to_email_text(html)
+    return LongText(text, text=text, html=html)
+
+
+def _thumbnail(post: Post) -> Thumbnail | None:
+    """Return the post's picture within a square. An email program could not fetch that of a members-only post."""
+    picture = post.first_picture
+    if not picture or post.members_only:
+        return None
+    width, height = dimensions_from_name(picture.name)
+    longer_side = max(width, height)
+    name = picture.name
+    if longer_side > SMALL_SIDE:
+        name = small_copy_name(name)
+    url = settings.SITE_URL + reverse("media", args=[name + JPEG_SUFFIX])
+    return Thumbnail(url, ceil(width * PICTURE_SIDE / longer_side))
+
+
+def recall_newsletters_with(post: Post) -> int:
+    """Cancel the unsent copies of the newsletters that include the post, give the staff a task, and return how many.
+
+    Call it under the post's row lock, when the post has been unpublished or has become members-only.
+    """
+    total = 0
+    for mailing in Mailing.objects.filter(about=NEWSLETTER, posts__contains=[post.pk]):
+        if count := mailing.mails().unsent().recall():
+            add_task(None, RECALLED, {"count": count, "title": post}, DeskArea.MEMBERS, DeskArea.NEWS)
+            total += count
+    return total
