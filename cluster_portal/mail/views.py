@@ -32,6 +32,8 @@ from cluster_portal.mail.models import (
 )
 from cluster_portal.mail.roles import roles_by_address
 
+NEWSLETTER_LISTS = (Announcement.MAILINGS, Announcement.NEWS)
+
 
 def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
     for file in files:
@@ -95,20 +97,18 @@ def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
         why = NOT_VALID if token else OPEN_AGAIN
         browser_language = translation.get_language_from_request(request)
         return render_in_language(browser_language, request, "mail/leave.html", {"why": why}, status=404)
-    lists = [announcement]
+    refused = Subscription.objects.filter(address=address, wanted=False).values_list("announcement", flat=True)
     other_list = _other_list_with_news(address, announcement)
-    if stops_both and other_list:
-        lists.append(other_list)
+    lists = [announcement]
+    if stops_both:
+        lists = [name for name in NEWSLETTER_LISTS if name in (announcement, other_list, *refused)]
+        other_list = ""
     if request.method == "POST":
         for name in lists:
             Subscription.objects.choose(address, name, wanted=request.POST.get("again") == "1", language=language)
         if "List-Unsubscribe" not in request.POST:
             return HttpResponseRedirect(request.path, status=303)
-    refused = Subscription.objects.filter(address=address, wanted=False).values_list("announcement", flat=True)
-    still_sent = [name for name in lists if name not in refused]
-    if stops_both:
-        lists = [name for name in (Announcement.MAILINGS, Announcement.NEWS) if name in refused]
-        other_list = ""
+    still_sent = [name for name in lists if name not in refused.all()]
     context = {
         "address": address,
         "announcements": [Announcement(name).full_label for name in still_sent or lists],

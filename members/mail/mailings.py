@@ -221,8 +221,10 @@ def _members_without_recipients(mailing: Mailing, recipients: list[Recipient]) -
 
 
 def send_test(mailing: Mailing, to: User) -> None:
-    """Queue a test of the mailing for one staff member, in each edition and language that it has."""
-    for edition, language in product(addressees_of(mailing).editions, mailing.languages):
+    """Queue a test of the mailing for one staff member, in each edition and language that it has or is read in."""
+    addressees = addressees_of(mailing)
+    read = [(person.edition, person.language) for person in addressees.readers().recipients]
+    for edition, language in dict.fromkeys([*product(addressees.editions, mailing.languages), *read]):
         key = f"{mailing.topic}:test:{edition}{language}:{timezone.now().isoformat()}"
         tester = Recipient(to.email, language, str(to), edition=edition)
         _queue_mailing(

@@ -37,7 +37,7 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
         _warn_of_reused_slug(request, post)
     if before:
         if not post.is_hidden and post.members_only != before.members_only:
-            _handle_visibility_change(request, post)
+            _handle_visibility_change(request, post, before)
         post.kind.after_edit(request, post, before, has_changed=form.has_changed())
     delete_pictures_no_longer_used([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
 
@@ -63,7 +63,7 @@ def _warn_of_reused_slug(request: HttpRequest, post: Post) -> None:
         messages.warning(request, message % {"title": former})
 
 
-def _handle_visibility_change(request: HttpRequest, post: Post) -> None:
+def _handle_visibility_change(request: HttpRequest, post: Post, before: Post) -> None:
     """Warn the coordinator that a published post has become members-only or public.
 
     If it became members-only, also cancel its unsent emails to subscribers who may not read it, and the unsent
@@ -71,7 +71,7 @@ def _handle_visibility_change(request: HttpRequest, post: Post) -> None:
     """
     if post.members_only:
         emails.cancel_unsent_to_non_members(post)
-        if count := recall_newsletters_with(post):
+        if count := recall_newsletters_with(before):
             message = gettext("Unsent copies of a newsletter with this post were cancelled: %(count)d.")
             messages.warning(request, message % {"count": count})
         message = gettext(

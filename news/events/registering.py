@@ -23,6 +23,7 @@ from news.mail.emails import cancel_unsent_announcements, requeue_invitations_if
 from news.models import Post, Registration
 from news.models.questions import Replies
 from news.models.registration import RegistrationQuerySet
+from news.newsletter.posts import recall_newsletters_with
 from news.respondents import Respondent
 
 State = Registration.State
@@ -313,7 +314,7 @@ def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registr
 
 @transaction.atomic
 def call_off(post: Post, reason: str) -> None:
-    """Cancel the event for good, email `reason` to the registered people, and cancel the unsent invitations.
+    """Cancel the event for good, email `reason` to the registered people, and cancel the unsent announcements.
 
     The event's page and its registrations remain.
     """
@@ -322,6 +323,7 @@ def call_off(post: Post, reason: str) -> None:
     post.save()
     post.raise_sequence()
     cancel_unsent_announcements(post)
+    recall_newsletters_with(post)
     emails.notify_event_cancelled(post, reason)
 
 

@@ -76,6 +76,9 @@ class Newsletter(Addressees):
             "A ticked post is no longer published or current, so it has left the list. Check the rest and continue."
         )
         posts.validators.append(MaxLengthValidator(POSTS_MAX, _("Tick at most %(limit_value)d posts.")))
+        form.fields["subject_en"].help_text = gettext(
+            "Without a translation, English readers get a standard subject and your Lithuanian words."
+        )
         if not sections:
             posts.help_text = gettext("There are no recent news posts, upcoming events or open partner searches.")
         if SUBSCRIBERS in dict(self.group_choices()):
@@ -84,16 +87,21 @@ class Newsletter(Addressees):
             )
 
     def included(self) -> list[Link]:
-        return [Link(post.title, Subject(Post, post.pk).url) for post in self.posts]
+        posts = self.posts
+        if MEMBERS not in self.mailing.groups:
+            posts = posts.filter(members_only=False)
+        return [Link(post.title, Subject(Post, post.pk).url) for post in posts]
 
     def obstacle(self) -> str:
-        """Refuse a draft that would lose a post, because her own words may speak of it."""
+        """Refuse a draft that has lost a post, or has none for subscribers. Her own words may speak of those posts."""
         current = [post for posts in sort_under_headings(self.posts.live()).values() for post in posts]
-        gone = [post.title for post in self.posts if post not in current]
-        if not gone:
-            return ""
-        message = gettext("No longer published or current: %(titles)s. Press “Edit”, check your words, and continue.")
-        return message % {"titles": "; ".join(gone)}
+        if len(current) < len(set(self.mailing.posts)):
+            gone = [post.title for post in self.posts if post not in current] or [gettext("a deleted post")]
+            message = _("No longer published or current: %(titles)s. Press “Edit”, check your words, and continue.")
+            return message % {"titles": "; ".join(gone)}
+        if current and SUBSCRIBERS in self.mailing.groups and all(post.members_only for post in current):
+            return gettext("All its posts are for members. Press “Edit”, and untick the subscribers or add a post.")
+        return ""
 
     def lock(self) -> None:
         """Lock the posts. Whoever withdraws one meanwhile waits, and then finds the copies to cancel."""

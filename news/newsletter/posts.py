@@ -1,6 +1,7 @@
 """Which posts a newsletter can include, how it shows them, and what happens when one of them is withdrawn."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterable
 from datetime import timedelta
 from math import ceil
@@ -22,10 +23,11 @@ from cluster_portal.base.uploads.light_copies import JPEG_SUFFIX
 from cluster_portal.base.uploads.photos import dimensions_from_name, small_copy_name
 from cluster_portal.base.uploads.reencoding import SMALL_SIDE
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.mail.models import NEWSLETTER, OutgoingMail
+from cluster_portal.mail.models import NEWSLETTER, Announcement, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.words import LongText
 from members.models import Mailing
 from members.staff_tasks import add_task
+from news.kinds import NewsKind
 from news.mail.audiences import mails_with_key
 from news.models import Post, PostQuerySet
 
@@ -34,7 +36,7 @@ MONTH = timedelta(days=31)
 PICTURE_SIDE = 140
 RECALLED = _(
     "Decide whether to write the newsletter again. Its unsent copies were cancelled (%(count)d), because a post in it"
-    " was unpublished or restricted to members: “%(title)s”."
+    " was unpublished, cancelled or restricted to members: “%(title)s”."
 )
 
 
@@ -65,27 +67,34 @@ def sort_under_headings(posts: PostQuerySet) -> dict[str, list[Post]]:
 def choices_under_headings(chosen: list[int]) -> dict[str, list[Choice]]:
     """Return the posts to offer, including the `chosen` ones of a draft that can still be sent."""
     month_ago = timezone.now() - MONTH
-    # A post that appeared while the last newsletter was a draft was not offered then.
-    last = _last_newsletter() or Mailing(created_at=month_ago)
-    too_old = Post.objects.plain_news().filter(published_at__lt=min(last.created_at, month_ago)).exclude(pk__in=chosen)
-    offered = Post.objects.live().exclude(pk__in=too_old)
-    earlier = offered.plain_news().filter(Q(published_at__lt=last.created_at) | Q(pk__in=last.posts))
-    sections = sort_under_headings(offered.exclude(pk__in=earlier))
-    if earlier:
-        sections[gettext("Earlier news")] = list(earlier)
+    last_to_anybody = _last_newsletter(Announcement.MAILINGS, Announcement.NEWS) or Mailing(created_at=month_ago)
+    last_to_members = _last_newsletter(Announcement.MAILINGS) or Mailing(created_at=month_ago)
+    is_recent = Q(published_at__gte=min(last_to_anybody.created_at, month_ago))
+    is_recent |= Q(published_at__gte=last_to_members.created_at, members_only=True)
+    too_old = Post.objects.plain_news().exclude(is_recent).exclude(pk__in=chosen)
+    sections = sort_under_headings(Post.objects.live().exclude(pk__in=too_old))
     emailed = _emailed_pks(post for posts in sections.values() for post in posts)
-    choices: dict[str, list[Choice]] = {heading: [] for heading in sections}
+    choices = defaultdict(list)
+    earlier = []
     for heading, posts in sections.items():
         for post in posts:
+            last = last_to_members if post.members_only else last_to_anybody
             label = _label(post, is_emailed=post.pk in emailed, was_included=post.pk in last.posts)
-            choices[heading].append(Choice(post.pk, label, is_ticked=not post.invited_area_id and post not in earlier))
+            # A post that appeared while the last newsletter was a draft is still new, unless she added it.
+            if isinstance(post.kind, NewsKind) and (post.published_at < last.created_at or post.pk in last.posts):
+                earlier.append(Choice(post.pk, label, is_ticked=False))
+            else:
+                choices[heading].append(Choice(post.pk, label, is_ticked=not post.invited_area_id))
+    if earlier:
+        choices[gettext("Earlier news")] = earlier
     return choices
 
 
-def _last_newsletter() -> Mailing | None:
-    """Return the newest newsletter that was sent. One whose copies were all cancelled does not count."""
+def _last_newsletter(*lists: str) -> Mailing | None:
+    """Return the newest newsletter that went to any of these lists. It does not count if most copies were cancelled."""
     for mailing in Mailing.objects.filter(about=NEWSLETTER).exclude(sent_at=None):
-        if mailing.mails().exclude(status=OutgoingMail.Status.DISCARDED).exists():
+        copies = mailing.mails().filter(announcement__in=lists)
+        if copies.count() > 2 * copies.filter(status=OutgoingMail.Status.DISCARDED).count():
             return mailing
     return None
 
@@ -98,7 +107,7 @@ def _emailed_pks(posts: Iterable[Post]) -> set[int]:
 
 
 def _label(post: Post, *, is_emailed: bool, was_included: bool) -> str:
-    facts = [short_date(timezone.localtime(post.listed_at)), post.group_line]
+    facts = [short_date(timezone.localdate(post.listed_at)), post.group_line]
     if post.members_only:
         facts.append(gettext("For members only"))
     if is_emailed:
@@ -134,14 +143,24 @@ def _thumbnail(post: Post) -> Thumbnail | None:
     return Thumbnail(url, ceil(width * PICTURE_SIDE / longer_side))
 
 
-def recall_newsletters_with(post: Post) -> int:
-    """Cancel the unsent copies of the newsletters that include the post, give the staff a task, and return how many.
+def newsletter_copies_with(post: Post) -> OutgoingMailQuerySet:
+    """Return the emails of the newsletters that include the post. A members-only post is in one edition."""
+    newsletters = Mailing.objects.filter(about=NEWSLETTER, posts__contains=[post.pk])
+    copies = OutgoingMail.objects.filter(kind=NEWSLETTER, topic__in=[mailing.topic for mailing in newsletters])
+    if post.members_only:
+        return copies.filter(announcement=Announcement.MAILINGS)
+    return copies
 
-    Call it under the post's row lock, when the post has been unpublished or has become members-only.
+
+def recall_newsletters_with(post: Post) -> int:
+    """Cancel the unsent newsletters that include the post, and return how many emails that was.
+
+    Call it under the post's row lock when it is unpublished, cancelled or restricted to members, with `members_only` as
+    it was before. The staff get a task, unless only copies that had failed were left.
     """
-    total = 0
-    for mailing in Mailing.objects.filter(about=NEWSLETTER, posts__contains=[post.pk]):
-        if count := mailing.mails().unsent().recall():
-            add_task(None, RECALLED, {"count": count, "title": post}, DeskArea.MEMBERS, DeskArea.NEWS)
-            total += count
-    return total
+    copies = newsletter_copies_with(post).unsent()
+    was_on_its_way = copies.filter(status=OutgoingMail.Status.QUEUED).exists()
+    count = copies.recall()
+    if was_on_its_way:
+        add_task(None, RECALLED, {"count": count, "title": post}, DeskArea.MEMBERS, DeskArea.NEWS)
+    return count

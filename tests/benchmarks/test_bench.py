@@ -131,7 +131,7 @@ def test_the_coordinators_recurring_work_is_timed(portal):
     for action in growth.MOST_MS:
         action(stopwatch)
     growth.import_again(stopwatch)
-    assert len(stopwatch.times) == 21
+    assert len(stopwatch.times) == 25
 
 
 def test_only_a_guarded_time_is_behind_when_it_is_slower_than_in_the_previous_release():

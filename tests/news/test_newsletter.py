@@ -18,6 +18,7 @@ from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.roles import check_unsent_emails
 from members.models import Area, Mailing, Member
 from news import privacy, publishing, tasks
+from news.events import registering
 from news.models import Post
 from news.pictures import resize_upload
 from tests.support import factories
@@ -140,18 +141,26 @@ def test_it_goes_only_to_the_chosen_list(desk, group, names):
 def test_a_cluster_without_subscribers_or_posts_is_asked_about_neither(desk):
     Subscription.objects.all().delete()
     page = desk.get(FORM).text
-    assert ("renumerator" in page, "Nėra nei pastarojo meto naujienų" in page) == (False, True)
+    assert ("renumerator" in page, "nėra nei naujienų" in page) == (False, True)
     assert set(send(desk)) == {"ona", "jonas"}
 
 
+def test_subscribers_are_not_sent_only_her_words_about_posts_for_members(desk):
+    make_post("slapta", members_only=True)
+    assert send(desk) == {}
+    assert set(send(desk, groups=["members"])) == {"ona", "jonas"}
+
+
 def test_the_preview_and_the_test_have_each_edition(desk):
+    make_post("viesa")
     make_post("slapta", title_lt=MARKER, members_only=True)
     preview = submit(desk).url
     frames = re.findall(r'<iframe[^>]*src="([^"]+)"[^>]*title="([^:"]+):', desk.get(preview).text)
     shown = [(edition, MARKER in desk.get(url).text) for url, edition in frames]
     assert shown == [("Nariams", True), ("Prenumeratoriams", False), ("Prenumeratoriams", False)]
     desk.post(preview, {"test": ""})
-    assert [MARKER in mail.text for mail in OutgoingMail.objects.order_by("pk")] == [True, False]
+    tests = [(mail.language, MARKER in mail.text) for mail in OutgoingMail.objects.order_by("pk")]
+    assert tests == [("lt", True), ("lt", False), ("en", False)]
 
 
 def test_sending_renders_each_edition_once_in_each_language(desk, monkeypatch):
@@ -180,6 +189,8 @@ def test_the_link_to_unsubscribe_stops_both_lists_of_somebody_who_is_on_both(des
     assert set(send(desk)) == {"ona", "ann"}
     # Rasa may join a member one day, and has refused nothing of that.
     assert Subscription.objects.refused("mailings") == {"jonas@example.org"}
+    Client().post(mails["jonas"].leave_url, {"again": "1"})
+    assert set(Subscription.objects.filter(wanted=False).values_list("address", flat=True)) == {"rasa@example.org"}
 
 
 def test_the_members_edition_is_not_sent_to_a_subscriber_who_has_left_the_cluster(desk):
@@ -190,6 +201,7 @@ def test_the_members_edition_is_not_sent_to_a_subscriber_who_has_left_the_cluste
 
 
 def test_a_post_that_becomes_private_after_the_preview_stops_the_sending(desk):
+    make_post("kita")
     post = make_post("viesa")
     preview = submit(desk).url
     seen = desk.get(preview).context["seen"]
@@ -208,6 +220,7 @@ def test_a_draft_with_an_unpublished_post_must_be_edited(desk):
     refused = desk.post(FORM, opened).text
     assert ("sąraše jo nebėra" in refused, "Mano žodžiai" in refused) == (True, True)
     assert "Nebeskelbiama arba nebeaktualu: Naujiena nuimta." in desk.get(preview).text
+    Post.objects.filter(slug="nuimta").delete()
     assert send(desk, preview) == {}
     submit(desk, preview.replace("send/", "change/"))
     assert re.findall(r"Naujiena (\w+)", send(desk, preview)["rasa"].text) == ["lieka"]
@@ -222,10 +235,14 @@ def unpublish(desk, post):
     return desk.post(url, filled_in(desk.get(url), "seen"))
 
 
-@pytest.mark.parametrize("withdraw", [restrict_to_members, unpublish])
+def cancel(desk, post):
+    registering.call_off(post, "Liga")
+
+
+@pytest.mark.parametrize("withdraw", [restrict_to_members, unpublish, cancel])
 def test_withdrawing_a_post_recalls_the_unsent_copies_and_tells_her(desk, withdraw):
-    post = make_post("viesa")
-    other = make_post("kita")
+    post = factories.event("viesas", admits_guests=False)
+    other = factories.event("kitas")
     mails = send(desk, posts=[post.pk])
     OutgoingMail.objects.filter(pk=mails["ona"].pk).update(status="sent", sent_at=timezone.now())
     withdraw(desk, other)
@@ -235,12 +252,29 @@ def test_withdrawing_a_post_recalls_the_unsent_copies_and_tells_her(desk, withdr
     assert "Dar neišsiųsti laiškai (3) atšaukti" in desk.get("/admin/").text
 
 
-def test_a_newsletter_that_reached_nobody_is_not_the_last_one(desk):
-    make_post("lieka")
-    make_post("nuimta")
+def test_unpublishing_a_post_for_members_leaves_the_subscribers_edition_alone(desk):
+    make_post("slapta", members_only=True)
+    make_post("viesa")
     send(desk)
-    publishing.take_back(Post.objects.filter(slug="nuimta"))
+    publishing.take_back(Post.objects.filter(slug="slapta"))
+    assert {mail.to for mail in OutgoingMail.objects.filter(recalled=True)} == {"ona@example.org", "jonas@example.org"}
+
+
+def test_a_newsletter_that_missed_most_readers_is_not_the_last_one(desk):
+    make_post("lieka")
+    post = make_post("nuimta")
+    OutgoingMail.objects.filter(pk=send(desk)["ona"].pk).update(status="sent", sent_at=timezone.now())
+    assert "laiško nuoroda nebeveiks" in desk.get(f"/admin/news/post/take-back/?post={post.pk}").text
+    unpublish(desk, post)
     assert ticks(desk) == {"lieka": True}
+
+
+def test_news_for_members_stays_ticked_after_a_newsletter_to_subscribers(desk):
+    make_post("viesa")
+    make_post("slapta", members_only=True)
+    send(desk, groups=["subscribers"])
+    assert ticks(desk) == {"slapta": True, "viesa": False}
+    assert "slapta" not in desk.get(Mailing.objects.get().get_absolute_url()).text
 
 
 @pytest.mark.parametrize(("size", "served"), [((1600, 800), (720, 360)), ((200, 400), (200, 400))])
