@@ -55,7 +55,7 @@ def render_in_language(
 def iframe_response(request: HttpRequest, body: str, content_type: str = "text/html") -> HttpResponseBase:
     """Return a response that shows an email's body in an iframe on one of the portal's own pages.
 
-    Its Content Security Policy allows inline styles, and the portal's own pictures, but nothing else.
+    Its Content Security Policy allows inline styles and the portal's own pictures, but nothing else.
     """
     pictures = settings.SITE_URL + settings.MEDIA_URL
     policy = {"default-src": [NONE], "img-src": [pictures], "style-src": [UNSAFE_INLINE], "frame-ancestors": [SELF]}
@@ -108,6 +108,7 @@ def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
             Subscription.objects.choose(address, name, wanted=request.POST.get("again") == "1", language=language)
         if "List-Unsubscribe" not in request.POST:
             return HttpResponseRedirect(request.path, status=303)
+    # `all` reads the choices again, which a POST has changed.
     still_sent = [name for name in lists if name not in refused.all()]
     context = {
         "address": address,

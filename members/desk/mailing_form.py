@@ -25,14 +25,14 @@ from members.models import Mailing, Representative
 # The typed text is validated against this kind of email, which allows no placeholders.
 WITHOUT_PLACEHOLDERS = EmailKind("", "", ())
 # The form has only those of these fields that its `Addressees` ask for.
-OPTIONAL_FIELDS = ("groups", "posts", "roles", "untranslated", "duty")
+OPTIONAL_FIELDS = ("groups", "post_pks", "roles", "untranslated", "duty")
 
 
 class MailingForm(EditForm):
     """The form for a mailing. It needs a subject and a text in at least one language."""
 
     groups = forms.MultipleChoiceField(label=_("Who gets it"), widget=forms.CheckboxSelectMultiple)
-    posts = forms.TypedMultipleChoiceField(
+    post_pks = forms.TypedMultipleChoiceField(
         label=_("What it includes"), coerce=int, widget=forms.CheckboxSelectMultiple, required=False
     )
     roles = forms.MultipleChoiceField(

@@ -36,8 +36,10 @@ class Mailing(models.Model):
     groups = ArrayField(
         models.CharField(max_length=20), verbose_name=_("to whom"), default=list, db_default=[], blank=True
     )
-    # These are the primary keys of a newsletter's posts.
-    posts = ArrayField(models.BigIntegerField(), verbose_name=_("news posts"), default=list, db_default=[], blank=True)
+    # These are a newsletter's posts.
+    post_pks = ArrayField(
+        models.BigIntegerField(), verbose_name=_("news posts"), default=list, db_default=[], blank=True
+    )
     members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members"))
     # These are the `members` of which nobody was sent the email.
     missed_members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members left out"))

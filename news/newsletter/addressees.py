@@ -41,7 +41,7 @@ class Newsletter(Addressees):
 
     areas = (DeskArea.MEMBERS, DeskArea.NEWS)
     title = _("Newsletter")
-    form_fields = ("groups", "posts")
+    form_fields = ("groups", "post_pks")
     template = "news/emails/newsletter"
 
     @property
@@ -54,7 +54,7 @@ class Newsletter(Addressees):
 
     @property
     def posts(self) -> PostQuerySet:
-        return Post.objects.filter(pk__in=self.mailing.posts)
+        return Post.objects.filter(pk__in=self.mailing.post_pks)
 
     def group_choices(self) -> list[tuple[str, str]]:
         """Offer the subscribers only if there are any, or if the draft has chosen them."""
@@ -67,10 +67,10 @@ class Newsletter(Addressees):
     def adapt_form(self, form: forms.BaseForm) -> None:
         """Offer the posts, and no attachments. A new newsletter's posts are ticked."""
         del form.fields["new_files"]
-        sections = choices_under_headings(self.mailing.posts)
+        sections = choices_under_headings(self.mailing.post_pks)
         if not self.mailing.pk:
-            form.initial["posts"] = [one.pk for choices in sections.values() for one in choices if one.is_ticked]
-        posts = cast(forms.TypedMultipleChoiceField, form.fields["posts"])
+            form.initial["post_pks"] = [one.pk for choices in sections.values() for one in choices if one.is_ticked]
+        posts = cast(forms.TypedMultipleChoiceField, form.fields["post_pks"])
         posts.choices = [(heading, [(one.pk, one.label) for one in choices]) for heading, choices in sections.items()]
         posts.error_messages["invalid_choice"] = gettext(
             "A ticked post is no longer published or current, so it has left the list. Check the rest and continue."
@@ -93,9 +93,9 @@ class Newsletter(Addressees):
         return [Link(post.title, Subject(Post, post.pk).url) for post in posts]
 
     def obstacle(self) -> str:
-        """Refuse a draft that has lost a post, or has none for subscribers. Her own words may speak of those posts."""
+        """Refuse a draft that has lost a post, or has none for subscribers. Its own text may speak of those posts."""
         current = [post for posts in sort_under_headings(self.posts.live()).values() for post in posts]
-        if len(current) < len(set(self.mailing.posts)):
+        if len(current) < len(set(self.mailing.post_pks)):
             gone = [post.title for post in self.posts if post not in current] or [gettext("a deleted post")]
             message = _("No longer published or current: %(titles)s. Press “Edit”, check your words, and continue.")
             return message % {"titles": "; ".join(gone)}
@@ -107,7 +107,7 @@ class Newsletter(Addressees):
         """Lock the posts. Whoever withdraws one meanwhile waits, and then finds the copies to cancel."""
         for post in self.posts.filter(summary_lt=""):
             post.render_ahead()
-        if self.mailing.posts:
+        if self.mailing.post_pks:
             lock_for_share(self.posts)
 
     def readers(self) -> Readers:
@@ -121,7 +121,7 @@ class Newsletter(Addressees):
         return Readers(deduplicate_recipients(people), reach)
 
     def words(self, language: str, wording: Words) -> Words:
-        """Return her words, in the other language if she wrote none in this one. The subject is then the usual one."""
+        """Return the typed text, in the other language if this one has none. The subject is then the usual one."""
         mailing = self.mailing
         text = getattr(mailing, f"text_{language}") or mailing.text_lt or mailing.text_en
         return Words(getattr(mailing, f"subject_{language}") or wording.subject, wording.text.replace(TEXT, text))

@@ -28,7 +28,6 @@ from cluster_portal.mail.words import LongText
 from members.models import Mailing
 from members.staff_tasks import add_task
 from news.kinds import NewsKind
-from news.mail.audiences import mails_with_key
 from news.models import Post, PostQuerySet
 
 # The first newsletter has the news of this period. Later ones offer it too, for a second one to the other list.
@@ -73,15 +72,15 @@ def choices_under_headings(chosen: list[int]) -> dict[str, list[Choice]]:
     is_recent |= Q(published_at__gte=last_to_members.created_at, members_only=True)
     too_old = Post.objects.plain_news().exclude(is_recent).exclude(pk__in=chosen)
     sections = sort_under_headings(Post.objects.live().exclude(pk__in=too_old))
-    emailed = _emailed_pks(post for posts in sections.values() for post in posts)
+    emailed = _emailed_by_themselves(post for posts in sections.values() for post in posts)
     choices = defaultdict(list)
     earlier = []
     for heading, posts in sections.items():
         for post in posts:
             last = last_to_members if post.members_only else last_to_anybody
-            label = _label(post, is_emailed=post.pk in emailed, was_included=post.pk in last.posts)
-            # A post that appeared while the last newsletter was a draft is still new, unless she added it.
-            if isinstance(post.kind, NewsKind) and (post.published_at < last.created_at or post.pk in last.posts):
+            label = _label(post, is_emailed=post in emailed, was_included=post.pk in last.post_pks)
+            # A post that appeared while the last newsletter was a draft is still new, unless it was added to that.
+            if isinstance(post.kind, NewsKind) and (post.published_at < last.created_at or post.pk in last.post_pks):
                 earlier.append(Choice(post.pk, label, is_ticked=False))
             else:
                 choices[heading].append(Choice(post.pk, label, is_ticked=not post.invited_area_id))
@@ -99,11 +98,10 @@ def _last_newsletter(*lists: str) -> Mailing | None:
     return None
 
 
-def _emailed_pks(posts: Iterable[Post]) -> set[int]:
-    """Return the primary keys of those posts that were emailed by themselves."""
-    mails = mails_with_key(*(post.topic for post in posts)).exclude(status=OutgoingMail.Status.DISCARDED)
-    keys = mails.order_by().values_list("occasion", flat=True).distinct()
-    return {int(key.split(":")[1]) for key in keys}
+def _emailed_by_themselves(posts: Iterable[Post]) -> set[Post]:
+    by_key = {key: post for post in posts for key in (post.topic, post.kind.invitation_key)}
+    mails = OutgoingMail.objects.filter(occasion__in=by_key).exclude(status=OutgoingMail.Status.DISCARDED)
+    return {by_key[key] for key in mails.order_by().values_list("occasion", flat=True).distinct()}
 
 
 def _label(post: Post, *, is_emailed: bool, was_included: bool) -> str:
@@ -145,7 +143,7 @@ def _thumbnail(post: Post) -> Thumbnail | None:
 
 def newsletter_copies_with(post: Post) -> OutgoingMailQuerySet:
     """Return the emails of the newsletters that include the post. A members-only post is in one edition."""
-    newsletters = Mailing.objects.filter(about=NEWSLETTER, posts__contains=[post.pk])
+    newsletters = Mailing.objects.filter(about=NEWSLETTER, post_pks__contains=[post.pk])
     copies = OutgoingMail.objects.filter(kind=NEWSLETTER, topic__in=[mailing.topic for mailing in newsletters])
     if post.members_only:
         return copies.filter(announcement=Announcement.MAILINGS)

@@ -195,7 +195,7 @@ def draft_newsletter():
         about="newsletter",
         author=coordinator,
         groups=["members", "subscribers"],
-        posts=[post.pk for post in posts],
+        post_pks=[post.pk for post in posts],
         subject_lt="Sausis klasteryje",
         text_lt="Metus pradedame mokymais.",
     )

@@ -27,7 +27,7 @@ from tests.support.news.posts import form_url, make_post, upload
 
 pytestmark = pytest.mark.django_db
 FORM = "/admin/news/post/newsletter/"
-TICKED = ("groups", "posts")
+TICKED = ("groups", "post_pks")
 MARKER = "PASLAPTIS"
 
 
@@ -59,7 +59,7 @@ def send(desk, preview: str = "", **typed) -> dict[str, OutgoingMail]:
 
 def offered(desk) -> dict[str, tuple[str, bool]]:
     """Return each offered post's label and whether it is ticked, by its slug."""
-    boxes = desk.get(FORM).context["form"]["posts"]
+    boxes = desk.get(FORM).context["form"]["post_pks"]
     return {Post.objects.get(pk=box.data["value"]).slug: (box.choice_label, box.data["selected"]) for box in boxes}
 
 
@@ -243,7 +243,7 @@ def cancel(desk, post):
 def test_withdrawing_a_post_recalls_the_unsent_copies_and_tells_her(desk, withdraw):
     post = factories.event("viesas", admits_guests=False)
     other = factories.event("kitas")
-    mails = send(desk, posts=[post.pk])
+    mails = send(desk, post_pks=[post.pk])
     OutgoingMail.objects.filter(pk=mails["ona"].pk).update(status="sent", sent_at=timezone.now())
     withdraw(desk, other)
     assert not Task.objects.exists()
@@ -297,8 +297,8 @@ def test_the_longest_newsletter_is_not_cut_off(desk):
     texts = {"title_lt": words[:200], "summary_lt": words[:300], "body_lt": picture_markdown()}
     posts = [make_post(f"{'ilgas-adresas-' * 8}{number}", **texts).pk for number in range(41)]
     assert "ne daugiau kaip 40" in submit(desk).text
-    assert len(send(desk, posts=posts[:40], text_lt=words[:20000])["ona"].html.encode()) < 100_000
-    assert len(message_bytes(send(desk, posts=posts[:20])["ona"])) < 100_000
+    assert len(send(desk, post_pks=posts[:40], text_lt=words[:20000])["ona"].html.encode()) < 100_000
+    assert len(message_bytes(send(desk, post_pks=posts[:20])["ona"])) < 100_000
 
 
 @pytest.mark.parametrize("area", ["members", "news"])

@@ -62,7 +62,8 @@ def test_it_reaches_the_chosen_once_each_and_says_which_members_it_does_not(desk
     Subscription.objects.choose("ne@example.org", "mailings", False, "lt")
     page = write(desk, [alfa, beta, gama, factories.member("Vieniša")])
     shown = desk.get(page)
-    assert [[to.email for to in letter.recipients] for letter in shown.context["letters"]] == [["du@example.org"]]
+    [(_edition, letter)] = shown.context["letters"]
+    assert [to.email for to in letter.recipients] == ["du@example.org"]
     assert left_out(shown) == [["Gama"], ["Vieniša"]]
     assert "Laiškas pasieks 2 iš 4 narių" in shown.content.decode()
     assert not sent()
