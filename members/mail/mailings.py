@@ -221,7 +221,7 @@ def _members_without_recipients(mailing: Mailing, recipients: list[Recipient]) -
 
 
 def send_test(mailing: Mailing, to: User) -> None:
-    """Queue a test of the mailing for one staff member, in each edition and language that it has or is read in."""
+    """Queue a test of each edition for one staff member, in the languages of its texts and of its readers."""
     addressees = addressees_of(mailing)
     read = [(person.edition, person.language) for person in addressees.readers().recipients]
     for edition, language in dict.fromkeys([*product(addressees.editions, mailing.languages), *read]):
