@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import date
 from itertools import cycle, islice, product
 from statistics import median
+from uuid import uuid4
 
 import django
 from django.db import connection
@@ -182,14 +183,14 @@ def draft_newsletter():
     from tests.support.news.posts import make_post
 
     create_owners()
+    # The benchmark's own test drafts both newsletters in one database.
+    Subscription.objects.all().delete()
     Subscription.objects.bulk_create(
         Subscription(address=f"s{number}@example.org", announcement="news", wanted=True, language=language)
         for number, language in zip(range(1000), cycle(["lt", "lt", "en"]))
     )
-    posts = [
-        make_post(f"naujiena-{number}", body_lt=f"Klasterio **{number}** naujiena. " * 100) for number in range(10)
-    ]
-    posts += [factories.event(f"renginys-{number}", members_only=number < 3) for number in range(10)]
+    posts = [make_post(uuid4().hex, body_lt=f"Klasterio **{number}** naujiena. " * 100) for number in range(10)]
+    posts += [factories.event(uuid4().hex, members_only=number < 3) for number in range(10)]
     coordinator = new_coordinator()
     mailing = Mailing.objects.create(
         about="newsletter",

@@ -103,7 +103,7 @@ def test_both_languages_of_a_page_name_each_other_and_lithuanian_is_the_default(
         ("/nariai/alfa/", "Alfa", "/nariai/alfa/share.png"),
         ("/naujienos/", "Naujienos", "/share.png"),
         ("/naujienos/n0/", "Naujiena 0", "/share.png"),
-        ("/naujienos/n1/", "Naujiena 1", f"/media/{PICTURE}"),
+        ("/naujienos/n1/", "Naujiena 1", f"/media/{PICTURE}.jpg"),
     ],
 )
 def test_whoever_shares_a_page_shows_its_title_and_a_picture(client, lived_in, path, title, picture):

@@ -115,7 +115,7 @@ def test_only_a_public_post_is_shared_with_its_first_picture(coordinator, settin
         return dict(re.findall(r'property="og:(image[:\w]*)" content="([^"]*)"', page))
 
     post = make_post("a", body_lt=f"![Salė](/media/{HALL})")
-    url = f"{settings.SITE_URL}/media/{HALL}"
+    url = f"{settings.SITE_URL}/media/{HALL}.jpg"
     assert preview() == {"image": url, "image:width": "1440", "image:height": "960", "image:alt": "Salė"}
     post.members_only = True
     post.save()
