@@ -38,6 +38,7 @@ SEARCH_MS = 150
 ANSWER_MS = 100
 RESULT_MS = 300
 SENDING_MS = 1000
+SUBSCRIBERS = 1000
 # A word of every note, a name in the other order, a phone number and a question.
 SEARCHES = ("mokesčiai", "Petraitis Jonas", "8 612 00007", "kaip pakeisti banko sąskaitą")
 
@@ -176,7 +177,7 @@ def report_projects(stopwatch: Stopwatch) -> None:
 
 
 def draft_newsletter():
-    """Return a coordinator's client, and the preview of a newsletter of 20 posts to members and 1,000 subscribers."""
+    """Return a coordinator's client, and the preview of a newsletter of 20 posts to members and subscribers."""
     from cluster_portal.mail.models import Subscription
     from members.models import Mailing
     from tests.support import factories
@@ -187,7 +188,7 @@ def draft_newsletter():
     Subscription.objects.all().delete()
     Subscription.objects.bulk_create(
         Subscription(address=f"s{number}@example.org", announcement="news", wanted=True, language=language)
-        for number, language in zip(range(1000), cycle(["lt", "lt", "en"]))
+        for number, language in zip(range(SUBSCRIBERS), cycle(["lt", "lt", "en"]))
     )
     posts = [make_post(uuid4().hex, body_lt=f"Klasterio **{number}** naujiena. " * 100) for number in range(10)]
     posts += [factories.event(uuid4().hex, members_only=number < 3) for number in range(10)]
@@ -207,7 +208,7 @@ def preview_newsletter(stopwatch: Stopwatch) -> None:
     desk, preview = draft_newsletter()
     pages = {
         "a newsletter's form": reverse("admin:news_post_newsletter"),
-        "a newsletter's preview with 1,000 subscribers": preview,
+        f"a newsletter's preview with {SUBSCRIBERS:,} subscribers": preview,
         "one edition in that preview": preview.replace("send/", "letter/lt/?edition=subscribers"),
     }
     for name, url in pages.items():
@@ -221,8 +222,8 @@ def send_newsletter(stopwatch: Stopwatch) -> None:
 
     desk, preview = draft_newsletter()
     [seen] = re.findall(r'name="send" value="(\w+)"', desk.get(preview).text)
-    stopwatch.submit("sending a newsletter with 1,000 subscribers", desk, preview, send=seen)
-    assert OutgoingMail.objects.filter(kind="newsletter").count() > 1000
+    stopwatch.submit(f"sending a newsletter with {SUBSCRIBERS:,} subscribers", desk, preview, send=seen)
+    assert OutgoingMail.objects.filter(kind="newsletter").count() > SUBSCRIBERS
 
 
 def import_again(stopwatch: Stopwatch) -> None:

@@ -126,7 +126,8 @@ def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
     assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY}
 
 
-def test_the_coordinators_recurring_work_is_timed(portal):
+def test_the_coordinators_recurring_work_is_timed(portal, monkeypatch):
+    monkeypatch.setattr(growth, "SUBSCRIBERS", 3)
     stopwatch = actions.Stopwatch()
     for action in growth.MOST_MS:
         action(stopwatch)
