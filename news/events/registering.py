@@ -294,7 +294,9 @@ def cancel(post: Post, key: int) -> None:
 def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
     """Email the people whom an edit of the event affects, and fill any places that it added.
 
-    Unsent invitations are replaced if their details have changed. `before` is the post as it was before the edit.
+    Unsent invitations are replaced if their details have changed, and newsletters with the old time or venue are
+    cancelled. `before` is the post as it was before the edit.
+
     Returns two lists of registrations: those that were notified of a new time, venue or link, and those that got a
     place. The caller must hold the post's row lock.
     """
@@ -307,6 +309,8 @@ def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registr
             requeue_unsent_invitations(post)
         else:
             requeue_invitations_if_edited(post, before)
+        if (before.when, before.address) != (post.when, post.address):
+            recall_newsletters_with(before)
         if differences:
             concerned = emails.notify_event_changed(post, before)
     return concerned, fill_places_from_waiting_list(post)

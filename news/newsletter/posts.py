@@ -35,7 +35,7 @@ MONTH = timedelta(days=31)
 PICTURE_SIDE = 140
 RECALLED = _(
     "Decide whether to write the newsletter again. Its unsent copies were cancelled (%(count)d), because a post in it"
-    " was unpublished, cancelled or restricted to members: “%(title)s”."
+    " was withdrawn or changed: “%(title)s”."
 )
 
 
@@ -153,8 +153,9 @@ def newsletter_copies_with(post: Post) -> OutgoingMailQuerySet:
 def recall_newsletters_with(post: Post) -> int:
     """Cancel the unsent newsletters that include the post, and return how many emails that was.
 
-    Call it under the post's row lock when it is unpublished, cancelled or restricted to members, with `members_only` as
-    it was before. The staff get a task, unless only copies that had failed were left.
+    Call it under the post's row lock when it is unpublished, cancelled, closed or restricted to members, or when its
+    time, venue or last day changes. Its `members_only` must be as it was before. The staff get a task, unless only
+    copies that had failed were left.
     """
     copies = newsletter_copies_with(post).unsent()
     was_on_its_way = copies.filter(status=OutgoingMail.Status.QUEUED).exists()

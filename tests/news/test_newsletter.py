@@ -1,6 +1,7 @@
 """Tests of the newsletter: what it offers, who gets which edition, and what stops it."""
 
 import re
+from copy import copy
 from datetime import timedelta
 from io import BytesIO
 from urllib.parse import urlsplit
@@ -18,6 +19,7 @@ from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.roles import check_unsent_emails
 from members.models import Area, Mailing, Member
 from news import privacy, publishing, tasks
+from news.calls.closing import save_call
 from news.events import registering
 from news.models import Post
 from news.pictures import resize_upload
@@ -250,6 +252,34 @@ def test_withdrawing_a_post_recalls_the_unsent_copies_and_tells_her(desk, withdr
     withdraw(desk, post)
     assert sorted(OutgoingMail.objects.values_list("status", flat=True)) == ["discarded"] * 3 + ["sent"]
     assert "Dar neišsiųsti laiškai (3) atšaukti" in desk.get("/admin/").text
+
+
+@pytest.mark.parametrize(
+    ("changes", "recalled"),
+    [
+        ({"starts_at": timedelta(hours=1)}, 4),
+        ({"venue": " rajonas"}, 4),
+        ({"online_url": "https://example.org/susitikimas"}, 0),
+        ({"body_lt": " Papildyta."}, 0),
+    ],
+)
+def test_a_new_time_or_place_of_an_event_recalls_the_unsent_copies(desk, changes, recalled):
+    event = factories.event()
+    send(desk)
+    before = copy(event)
+    for name, addition in changes.items():
+        setattr(event, name, getattr(event, name) + addition)
+    event.save()
+    registering.notify_and_refill_after_edit(event, before)
+    assert OutgoingMail.objects.filter(recalled=True).count() == recalled
+
+
+@pytest.mark.parametrize(("days_later", "is_closed", "recalled"), [(0, True, 4), (-1, False, 4), (0, False, 0)])
+def test_closing_a_search_or_moving_its_last_day_recalls_the_unsent_copies(desk, days_later, is_closed, recalled):
+    call = factories.call()
+    send(desk)
+    save_call(call, answer_by=call.answer_by + timedelta(days=days_later), is_closed_early=is_closed)
+    assert OutgoingMail.objects.filter(recalled=True).count() == recalled
 
 
 def test_unpublishing_a_post_for_members_leaves_the_subscribers_edition_alone(desk):

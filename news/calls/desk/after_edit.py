@@ -6,6 +6,7 @@ from cluster_portal.mail.models import OutgoingMail
 from news.calls import forwarding
 from news.mail import emails
 from news.models import Post
+from news.newsletter.posts import recall_newsletters_with
 
 # The attributes of a call that its invitation email mentions.
 TERMS = ("answer_by", "offers", "who_reads")
@@ -22,6 +23,7 @@ def refresh_unsent_emails(post: Post, before: Post) -> None:
         forwarding.cancel_answer_emails(post.answers.all())
     if not post.is_in_time or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
+        recall_newsletters_with(before)
     has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)
     if before.is_in_time and not post.is_in_time:
         emails.cancel_unsent_announcements(post)
