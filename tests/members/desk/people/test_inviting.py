@@ -137,7 +137,7 @@ def test_new_contacts_and_silent_ones_are_emailed_separately(desk, alfa, query, 
 
 
 def test_many_invitations_are_sent_in_batches(desk, alfa, monkeypatch):
-    monkeypatch.setattr("members.desk.inviting.INVITATIONS_PER_REQUEST", 1)
+    monkeypatch.setattr("members.desk.people.inviting.INVITATIONS_PER_REQUEST", 1)
     member("Beta", contact_email="beta@example.org")
     assert "likusiems (1)" in markup(desk.get(PAGE))
     assert [send(desk).url for _batch in range(2)] == [PAGE, "/admin/"]

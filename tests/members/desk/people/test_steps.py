@@ -10,7 +10,7 @@ from lxml import html
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
-from members.desk.contacts import contacts_of
+from members.desk.people.contacts import contacts_of
 from members.fees.mail.recipients import payer_of
 from members.fees.notices import fees_awaiting_first_notice, send_notices
 from members.models import Billing, Member, MemberInvitation, User
