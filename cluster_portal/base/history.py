@@ -21,7 +21,7 @@ ExtraChanges = dict[datetime, tuple["HistoryRow", Change]]
 
 
 @dataclass(frozen=True)
-class HistoryEntry:
+class RecordEdit:
     """One entry in a record's history. `who` is None if no logged-in user made the change."""
 
     at: datetime
@@ -30,7 +30,7 @@ class HistoryEntry:
     changes: list[Change]
 
 
-def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
+def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[RecordEdit]:
     """Return who changed which of the record's fields and when, newest first, up to HISTORY_SHOWN entries.
 
     `besides` adds changes from other history tables, such as those of many-to-many fields. It maps the time of each
@@ -58,9 +58,9 @@ def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[H
             _extra_row, change = extra_changes.pop(row.pgh_created_at)
             changed.append(change)
         author = users.get(acting_user_pk(row))
-        entries.append(HistoryEntry(at=row.pgh_created_at, who=author, is_first=previous is None, changes=changed))
+        entries.append(RecordEdit(at=row.pgh_created_at, who=author, is_first=previous is None, changes=changed))
     for at, (row, change) in extra_changes.items():
-        entries.append(HistoryEntry(at=at, who=users.get(acting_user_pk(row)), is_first=False, changes=[change]))
+        entries.append(RecordEdit(at=at, who=users.get(acting_user_pk(row)), is_first=False, changes=[change]))
     return sorted(entries, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
 
 

@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base import history
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import HISTORY_SHOWN, ExtraChanges, HistoryEntry, acting_user_pk
+from cluster_portal.base.history import HISTORY_SHOWN, ExtraChanges, RecordEdit, acting_user_pk
 from members.models import Member, MemberAreaEvent, MemberPhotoEvent, User
 
 # The sentence for each label of a `MemberPhotoEvent`.
@@ -29,7 +29,7 @@ class PhotoRevision(NamedTuple):
     sentences: list[str]
 
 
-def member_revisions(member: Member) -> list[HistoryEntry]:
+def member_revisions(member: Member) -> list[RecordEdit]:
     """Return the history of changes to the member's fields and areas of activity, newest first."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))

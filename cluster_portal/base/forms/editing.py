@@ -28,7 +28,7 @@ from cluster_portal.base.forms.changes import (
     snapshot_field_values,
 )
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.history import HistoryEntry, recent_revisions
+from cluster_portal.base.history import RecordEdit, recent_revisions
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 
@@ -249,7 +249,7 @@ class EditForm(OptimisticLockModelForm):
                 return revision.who
         return None
 
-    def revisions(self) -> list[HistoryEntry]:
+    def revisions(self) -> list[RecordEdit]:
         if self.instance.pk is None or not hasattr(self.instance, "events"):
             return []
         return recent_revisions(self.instance)
