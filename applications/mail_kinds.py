@@ -7,7 +7,7 @@ from typing import Any
 from django.template import Variable
 from django.urls import reverse
 from django.utils import formats, timezone
-from django.utils.functional import Promise, lazy
+from django.utils.functional import lazy
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
@@ -19,6 +19,7 @@ from applications.models.rule import describe_voting_period
 from applications.shown_answers import present_answers
 from applications.terms import Progress, describe_stages, transfer_details
 from cluster_portal.base.dates import localize_stored_date
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import (
@@ -34,7 +35,7 @@ from members.models import Invitation, Member
 from members.people.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 
 
-def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placeholder:
+def date_placeholder(name: str, meaning: LazyText, lookup: str) -> Placeholder:
     """Return an email template placeholder called `name` that is replaced with a formatted date.
 
     `lookup` is the date's dotted path in the email's context. A datetime is shown as its local date. `meaning` explains
@@ -50,7 +51,7 @@ def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placehol
     return Placeholder(name, meaning, _("14 May 2027"), formatted_date)
 
 
-def voting_link_placeholder(name: str, meaning: str | Promise, target: Getter) -> Placeholder:
+def voting_link_placeholder(name: str, meaning: LazyText, target: Getter) -> Placeholder:
     """Return the placeholder of a personal link that leads to a vote. Its emails warn against voting by a reply."""
     warning = _("A reply is not a vote, and it would pass your personal link on.")
     return replace(link_placeholder(name, meaning, target, required=True), postscript=warning, is_voting_link=True)
@@ -376,7 +377,7 @@ def _end_of_time_to_answer(context: Context) -> datetime:
     return end_of_day(context["application"].answer_by)
 
 
-def _define_mail_kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def _define_mail_kind(name: str, title: LazyText, *placeholders: Placeholder, **fields: Any) -> EmailKind:
     """Return the definition of the email `applications/emails/<name>`, with the placeholders that its text may use.
 
     The placeholders {organisation} and {application_number} are always added. `fields` are passed on to `EmailKind`.

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from datetime import date
-from typing import TYPE_CHECKING
 
 from django.db.models import Count
 from django.urls import reverse
@@ -10,6 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications.models import Application, Ballot, Meeting
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import Account
 from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.coverage import Coverage
@@ -17,11 +17,8 @@ from cluster_portal.reports.parts import Chapter, Listing
 from cluster_portal.reports.tables import ReportRow, ReportTable
 from members.models import Member
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
-
-def _application_count_figure(title: StrOrPromise, field: str) -> Counted:
+def _application_count_figure(title: LazyText, field: str) -> Counted:
     """Return a report figure that counts the applications whose date `field` lies in the reported period."""
 
     def count_between(first: date, last: date) -> int:

@@ -2,7 +2,6 @@
 
 from datetime import datetime, timedelta
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from django import forms
 from django.contrib import messages
@@ -41,13 +40,11 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import OptimisticLockForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.models import User
 from members.permissions import logged_in_user_or_403, roles_of
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 # How many questions one user may send to the coordinator in a day.
 QUESTIONS_PER_DAY = 10
@@ -114,7 +111,7 @@ def _last_question_time(application: Application, person: User) -> datetime | No
 
 
 # The stages of the progress indicator on the status page.
-PROGRESS_STAGES: dict[str, StrOrPromise] = {
+PROGRESS_STAGES: dict[str, LazyText] = {
     Status.SUBMITTED: _("Review"),
     Status.VOTING: _("Founders vote"),
     Status.APPROVED: _("Decision"),
@@ -215,7 +212,7 @@ def application_status_view(
     return render(request, "applications/detail.html", context, status=status)
 
 
-def progress_steps(standing: str, *, has_vote: bool = True) -> list[tuple[StrOrPromise, str]]:
+def progress_steps(standing: str, *, has_vote: bool = True) -> list[tuple[LazyText, str]]:
     """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
 
     The class is "is-done", "is-current" or empty. There are no stages if the application failed, or its member is not
@@ -226,7 +223,7 @@ def progress_steps(standing: str, *, has_vote: bool = True) -> list[tuple[StrOrP
     if current not in stages:
         return []
     current_index = list(stages).index(current)
-    steps: list[tuple[StrOrPromise, str]] = []
+    steps: list[tuple[LazyText, str]] = []
     for index, label in enumerate(stages.values()):
         if index < current_index:
             steps.append((label, "is-done"))

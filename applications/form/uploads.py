@@ -1,7 +1,6 @@
 """The field for an applicant's logo, and the hint on its other files."""
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
@@ -9,13 +8,11 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Attachment
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
 from cluster_portal.base.uploads.fields import UploadField
 from cluster_portal.base.uploads.names import clean_name_with_extension
 from members.organisation.logo import resize_to_png
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 def describe_accepted_files() -> str:
@@ -41,7 +38,7 @@ class AttachmentField(UploadField[CheckedFile]):
 
     initial: Attachment
 
-    def __init__(self, attachment: Attachment, label: StrOrPromise, hint: StrOrPromise, accept: str) -> None:
+    def __init__(self, attachment: Attachment, label: LazyText, hint: LazyText, accept: str) -> None:
         too_much = _("These files are too large to send at once. Choose fewer or smaller ones, and save.")
         widget = _AttachmentInput({"accept": accept, "data-too-much": too_much})
         super().__init__(initial=attachment, label=label, help_text=hint, required=False, widget=widget)

@@ -4,8 +4,9 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from django.db import models
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.lazy_text import LazyText
 
 
 class Section(models.TextChoices):
@@ -32,7 +33,7 @@ class AnswerField(NamedTuple):
     """A field of `Application` that the applicant fills in."""
 
     name: str
-    label: str | Promise
+    label: LazyText
     section: Section
     readers: Readers
 

@@ -1,7 +1,7 @@
 """Colleagues who work on an application with its applicant, and a log of their edits."""
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
@@ -15,12 +15,10 @@ from django.utils.translation import gettext_lazy
 
 from applications.models.application import Application
 from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Access, AccessRequest, Invitation, User
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 class ColleagueRole(models.TextChoices):
@@ -58,7 +56,7 @@ class ForApplication(Access):
             return _("%(person)s already has this role.") % {"person": person}
         return ""
 
-    def outcome(self, person: User) -> list[tuple[User, list[StrOrPromise]]]:
+    def outcome(self, person: User) -> list[tuple[User, list[LazyText]]]:
         """Return the role that `person` would have in the application if this invitation or request were accepted.
 
         The result is always a list of one pair: `person`, and a list with the role's label.
@@ -153,7 +151,7 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
         colleague.take_in(person)
         colleague.save()
 
-    def roles(self) -> list[tuple[str, StrOrPromise]]:
+    def roles(self) -> list[tuple[str, LazyText]]:
         return list(ColleagueRole.choices)
 
     def get_absolute_url(self) -> str:

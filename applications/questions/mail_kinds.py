@@ -1,7 +1,6 @@
 """The kinds of email about written votes, with their titles at the desk and their placeholders."""
 
 from django.urls import reverse
-from django.utils.functional import Promise
 from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -21,6 +20,7 @@ from applications.questions.agenda import number_decisions
 from applications.questions.emails import CALLS, TEMPLATE_PREFIX
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.mail.kinds import GAVE_ADDRESS, HAS_ACCOUNT, Context, EmailKind, Placeholder
 from cluster_portal.mail.placeholders import link_placeholder, text_placeholder, view_path_getter
 from cluster_portal.mail.topics import Topics
@@ -39,8 +39,8 @@ def _describe_proposal(context: Context) -> str:
     return "\n\n".join([question.text, *map(str, number_decisions(question))])
 
 
-def _lead_in_placeholder(for_one: str | Promise, for_several: str | Promise) -> Placeholder:
-    def choose(context: Context) -> str | Promise:
+def _lead_in_placeholder(for_one: LazyText, for_several: LazyText) -> Placeholder:
+    def choose(context: Context) -> LazyText:
         return for_several if context["question"].decisions else for_one
 
     return Placeholder("proposed", _("the words before one decision or several"), for_one, choose)
@@ -242,9 +242,7 @@ def _reason_placeholder(lookup: str) -> Placeholder:
     return text_placeholder("reason", GIVEN_REASON, _("Several members asked for it."), lookup, required=True)
 
 
-def _define(
-    name: str, title: str | Promise, *placeholders: Placeholder, reason: str | Promise = HAS_ACCOUNT
-) -> EmailKind:
+def _define(name: str, title: LazyText, *placeholders: Placeholder, reason: LazyText = HAS_ACCOUNT) -> EmailKind:
     if name in (*CALLS, "invitation", "turnout"):
         return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason, deadline=end_of_voting)
     return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason)

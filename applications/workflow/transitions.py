@@ -18,12 +18,12 @@ from django.core.exceptions import ValidationError
 from django.db import connection, transaction
 from django.db.models import Model
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from applications.exceptions import NotEntitled, Refused, WrongStatus
 from applications.models import Application, Question, Status, Subject
 from applications.procedures import procedure_of
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, User
 
@@ -47,11 +47,11 @@ class HistoryLine:
     application's. A verb that sets a new deadline gives the sentence for the minutes in `new_deadline`.
     """
 
-    words: str | Promise
+    words: LazyText
     text: str = ""
     choice: str = ""
     of_ballot: bool = False
-    new_deadline: str | Promise = ""
+    new_deadline: LazyText = ""
 
 
 @dataclass(frozen=True, eq=False)

@@ -20,7 +20,6 @@ from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
 from django.urls import URLPattern, path
 from django.utils import translation
-from django.utils.functional import Promise
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 from django.utils.translation import gettext
@@ -29,6 +28,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import EditForm, RecordFormSet, writable_model_fields
 from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import recent_revisions, tracked_field_names
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.rendering import as_typed
 from cluster_portal.base.uploads.fields import check_uploads
@@ -40,8 +40,6 @@ from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Step, StepRefused
 
 if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
     from cluster_portal.desk.site import CoordinatorSite
 
 
@@ -84,15 +82,15 @@ class DeskAdmin(admin.ModelAdmin):
     # The section of the desk's navigation that the admin belongs to.
     section = ""
     # A short description for the list of settings (see `navigation.Page`).
-    purpose: StrOrPromise = ""
+    purpose: LazyText = ""
     # Whether staff can add notes and tasks to the records.
     takes_notes = False
     # The field or expression that names a record beside its notes and tasks.
     record_name: str | models.Func = "name"
     # Titles are written out in full. Django would insert the model's name in the wrong Lithuanian case.
-    list_title: StrOrPromise = ""
-    add_title: StrOrPromise = ""
-    change_title: StrOrPromise = ""
+    list_title: LazyText = ""
+    add_title: LazyText = ""
+    change_title: LazyText = ""
     list_per_page = 50
     # Counting the choices of every filter would take about thirty queries.
     show_facets = admin.ShowFacets.NEVER
@@ -460,7 +458,7 @@ class DeskAdmin(admin.ModelAdmin):
         messages.add_message(request, step.message_level, str(message))
         return redirect(step.success_url())
 
-    def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
+    def show(self, request: HttpRequest, template: str, title: LazyText, **context: Any) -> TemplateResponse:
         """Render a custom page of this admin in the desk's layout. The keyword `status` sets the HTTP status."""
         return self.admin_site.show(request, template, title, **{"opts": self.opts, **context})
 

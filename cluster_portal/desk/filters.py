@@ -6,10 +6,10 @@ from django import forms
 from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.cleaning import clean_line
 
 TEXT_LENGTH_MAX = 100
@@ -45,7 +45,7 @@ class OpenByDefaultFilter(admin.SimpleListFilter):
     """A filter by status whose list shows the open records, and not all, while nothing is chosen."""
 
     title = _("status")
-    open_label: str | Promise = _("open")
+    open_label: LazyText = _("open")
 
     def choices(self, changelist: Any) -> Any:
         default, *others = super().choices(changelist)

@@ -13,13 +13,12 @@ from django.db.models import Model
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import OptimisticLockForm
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 
 if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
     from cluster_portal.mail.outbox import Letter, Recipient
     from members.models import User
 
@@ -35,12 +34,12 @@ class Preview:
     A step that sends emails gives either their `recipients` or, to show the full texts, the `letters`.
     """
 
-    sentences: Sequence[StrOrPromise]
+    sentences: Sequence[LazyText]
     recipients: Sequence[Recipient] = ()
     letters: Sequence[Letter] = ()
 
     @property
-    def lines(self) -> list[StrOrPromise]:
+    def lines(self) -> list[LazyText]:
         return [collapse_doubled_quotes(sentence) for sentence in self.sentences]
 
     @property
@@ -55,11 +54,11 @@ class Step[RecordT: Model](OptimisticLockForm):
     Subclasses set `title` and implement `preview` and `take`. Displaying the page must not write or lock anything.
     """
 
-    title: StrOrPromise
+    title: LazyText
     # The label of the submit button. The title is used if this is empty.
-    button: ClassVar[StrOrPromise] = ""
+    button: ClassVar[LazyText] = ""
     # The success message, for subclasses whose `take` returns a fixed one.
-    done: ClassVar[StrOrPromise]
+    done: ClassVar[LazyText]
     stale = _("This page was out of date, so nothing was done. Check it and try again.")
     template: ClassVar[str] = "admin/step.html"
     # Whether the step cannot be undone. Its button is then styled as a warning.
@@ -89,7 +88,7 @@ class Step[RecordT: Model](OptimisticLockForm):
         """
 
     @classmethod
-    def title_for(cls, record: RecordT) -> StrOrPromise:
+    def title_for(cls, record: RecordT) -> LazyText:
         """Return the title of the page that confirms this action on the record. By default it is `cls.title`."""
         return cls.title
 
@@ -127,7 +126,7 @@ class Step[RecordT: Model](OptimisticLockForm):
         """
         raise NotImplementedError
 
-    def take(self, by: User) -> StrOrPromise:
+    def take(self, by: User) -> LazyText:
         """Perform the form's action as the user `by`, and return the message to show. Subclasses must implement this.
 
         The form has been validated. Raise StepRefused if the action turns out to be impossible.

@@ -6,12 +6,12 @@ Each app declares its topics in its `mail_kinds.py`.
 from collections.abc import Callable
 
 from django.db.models import Model, Q
-from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import Account
 
-Topics = dict[str, tuple[str | Promise, type[Model] | None]]
+Topics = dict[str, tuple[LazyText, type[Model] | None]]
 # This maps the name of a topic to its label and, for topics such as "member:12", to the model of the primary key.
 TOPICS: Topics = {}
 # A confidential email with one of these topics keeps its body when it fails, so that it can be resent. So does a

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from django.utils import timezone
-from django.utils.functional import Promise
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import DeskArea, staff_with_access, works_on
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
@@ -30,7 +30,7 @@ class Counted:
     with the counted records.
     """
 
-    words: str | Promise
+    words: LazyText
     count: Callable[[date, date], int]
     whole_list: Callable[[int], str] = lambda year: ""
 
@@ -71,7 +71,7 @@ def queue_monthly_email() -> None:
     )
 
 
-def _server_warning() -> str | Promise:
+def _server_warning() -> LazyText:
     finding = run_check(debian.security_updates)
     if finding.state == State.OK:
         return ""

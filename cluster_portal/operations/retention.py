@@ -12,10 +12,10 @@ from datetime import timedelta
 from django.conf import settings
 from django.db import transaction
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.mail import outbox
 from cluster_portal.operations.models import RetentionPeriod, RetentionRun
 
@@ -37,8 +37,8 @@ class Rule:
     """
 
     name: str
-    title: str | Promise
-    effect: str | Promise
+    title: LazyText
+    effect: LazyText
     days: int
     least: int
     most: int

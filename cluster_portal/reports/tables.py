@@ -7,9 +7,9 @@ from decimal import Decimal
 
 from django.db.models import Model
 from django.urls import reverse
-from django.utils.functional import Promise
 from django.utils.http import urlencode
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.operations.monthly_email import COUNTED
 
 # A decimal is an amount in euros.
@@ -47,11 +47,11 @@ class ReportTable:
     """The definition of a report table. `rows` is a function that computes the rows for a given year."""
 
     name: str
-    title: str | Promise
-    columns: Sequence[str | Promise]
+    title: LazyText
+    columns: Sequence[LazyText]
     rows: Callable[[int], list[ReportRow]]
     # The heading of the column with the rows' labels.
-    subject: str | Promise
+    subject: LazyText
 
 
 @dataclass(frozen=True)

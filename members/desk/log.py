@@ -5,7 +5,7 @@ revision, and returns a sentence and a list of changed fields.
 """
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django.db.models import Model, Q
 from django.utils.text import capfirst
@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import KNOWN
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.log.trails import Trail, Words, describe_history_row, history_table_trail
 from members.models import (
     AccessRequest,
@@ -37,13 +38,10 @@ from members.models import (
 from members.organisation.history import PHOTO_SENTENCES
 from members.vocabulary.loading import BY_LOADING
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
 Describer = Callable[[Any, Any], Words]
 
 
-def _make_message_describer(message: StrOrPromise, **placeholders: Callable[[Any], object]) -> Describer:
+def _make_message_describer(message: LazyText, **placeholders: Callable[[Any], object]) -> Describer:
     """Return a function that turns a database row into audit log text by filling in `message`.
 
     Each keyword argument is a function that computes the placeholder of that name from the row.
@@ -152,10 +150,10 @@ def invitation_and_request_trails(
     """
     about = {organisation: "organisation"}
 
-    def invitation_text(message: StrOrPromise) -> Describer:
+    def invitation_text(message: LazyText) -> Describer:
         return _make_message_describer(message, who=str, role=lambda invitation: invitation.get_role_display())
 
-    def request_text(message: StrOrPromise) -> Describer:
+    def request_text(message: LazyText) -> Describer:
         return _make_message_describer(
             message, who=lambda request: request.person, role=lambda request: request.get_role_display()
         )

@@ -1,6 +1,6 @@
 """Accepting or refusing a change that a member's representatives have requested for its record."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -8,14 +8,12 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field, snapshot_field_values
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import Preview, Step
 from members.desk.renaming import append_old_name_search_link, set_slug_from_name, validate_name_unique
 from members.models import Member, RecordChange, User
 from members.people import emails
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 class DecideRecordChange(Step):
@@ -79,7 +77,7 @@ class DecideRecordChange(Step):
             ]
         )
 
-    def take(self, by: User) -> StrOrPromise:
+    def take(self, by: User) -> LazyText:
         """Accept or refuse the requested change to the member's data, and return the success message.
 
         Accepting saves the new values. Either way, the answer is emailed to the requester and the member's main

@@ -5,7 +5,6 @@ from dataclasses import replace
 from datetime import date
 from itertools import dropwhile
 from operator import itemgetter
-from typing import TYPE_CHECKING
 
 from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse
@@ -14,6 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, npgettext
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import Account
 from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.coverage import Coverage
@@ -23,9 +23,6 @@ from cluster_portal.reports.tables import ReportRow, ReportTable, list_url
 from members.desk.involvement import participation_caveat, took_part_in_year_q
 from members.figures.years import uncounted_members, undated_caveat, year_end_or_today
 from members.models import Member, ReceivedMessage
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 MEMBER_LIST = "admin:members_member_changelist"
 # The yearly report names all members of a cluster that has at most this many.
@@ -182,7 +179,7 @@ def _growth_chart(last_year: int, coverage: Coverage) -> BarChart | None:
 
 
 def _define_member_count(
-    title: StrOrPromise, members_between: Callable[[date, date], QuerySet[Member]], list_query: str
+    title: LazyText, members_between: Callable[[date, date], QuerySet[Member]], list_query: str
 ) -> Counted:
     """Define a count of members that appears in both the monthly email and the yearly report.
 

@@ -9,10 +9,10 @@ from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.urls import translate_url
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import Account, DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.identity.current import identity
@@ -220,7 +220,7 @@ def email_desk_access_removed(person: User, by: User, put: Callable[..., None] =
         queue_notification("members/emails/desk_access_removed", recipients, {"by": by}, topic="account", put=put)
 
 
-def email_self_granted_access_alert(person: User, access: list[tuple[Member, str | Promise]]) -> None:
+def email_self_granted_access_alert(person: User, access: list[tuple[Member, LazyText]]) -> None:
     """Email the other administrators that one of the staff gave themselves these roles or addresses in members.
 
     If the portal has no administrator, the other lead coordinators get the email.
@@ -427,7 +427,7 @@ def email_roles_changed(
     for person, roles in changes:
         if not roles:
             removed.append(remaining.pop(person.pk))
-    note: str | Promise = ""
+    note: LazyText = ""
     if had_billing_email and Billing.objects.filter(member=access.organisation.pk, email="").exists():
         note = _("The billing email was cleared. A main representative can enter a new one on the page “Fees”.")
     elif had_billing_email and removed:

@@ -1,7 +1,7 @@
 """Views and forms for invitations and access requests, shared by members and applications."""
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from django import forms
 from django.contrib import messages
@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.requests.emailed_links import describe_unusable_link, moves_url_token_to_cookie
 from cluster_portal.base.requests.rate_limits import count_email_and_check_limits
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
@@ -22,13 +23,10 @@ from members.people import invitations
 from members.people.forms import NameForm
 from members.permissions import logged_in_user_or_403
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
 TOO_MANY_EMAILS = gettext_lazy("This address has been sent too many emails. Please try again in an hour.")
 
 
-def set_role_choices(form: forms.BaseForm, roles: Iterable[tuple[str, StrOrPromise]]) -> None:
+def set_role_choices(form: forms.BaseForm, roles: Iterable[tuple[str, LazyText]]) -> None:
     field = cast(forms.ChoiceField, form.fields["role"])
     field.choices = list(roles)
     field.required = True

@@ -16,11 +16,11 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import ErasureRequest, Member, Representative, User
@@ -41,7 +41,7 @@ class ErasureHook:
 
     lock: Callable[[User], None]
     obstacle: Callable[[User], str]
-    effect: str | Promise
+    effect: LazyText
 
 
 HOOKS: list[ErasureHook] = []

@@ -9,8 +9,8 @@ from django.apps import apps
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
-from django.utils.functional import Promise
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
 from members.people.email_addresses import answers_by_old_address
@@ -34,7 +34,7 @@ class DownloadTable:
 
     key: str
     model: str
-    title: str | Promise
+    title: LazyText
     fields: str
     of: str | Callable[[Any], Q] = "user"
     worked_out: Mapping[str, Any] = field(default_factory=dict)

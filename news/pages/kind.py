@@ -8,14 +8,13 @@ from django.utils.html import escape
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.bilingual import text_language
 from members.directory import schema_org
 from news.kinds import PostKind
 from news.pages.logos import add_css_class_to_logos
 
 if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
     from news.models import Post
 
 
@@ -53,7 +52,7 @@ class PageKind(PostKind):
     desk_list_title = _("Pages")
     overview_template = "admin/news/page/overview.html"
 
-    def details(self) -> list[tuple[StrOrPromise, object]]:
+    def details(self) -> list[tuple[LazyText, object]]:
         post = self.post
         # The overview leaves out empty values, and would take the number 0 for one.
         position = ""

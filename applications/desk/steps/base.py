@@ -1,7 +1,7 @@
 """The base class of the steps on an application, and form fields that several steps use."""
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from django import forms
 from django.utils.functional import cached_property
@@ -11,13 +11,11 @@ from applications.desk.log import HistoryEntry, history_entries
 from applications.models import Application, Status
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Step
 from members.models import User
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 class ApplicationStep(Step[Application]):
@@ -25,7 +23,7 @@ class ApplicationStep(Step[Application]):
 
     verb: ClassVar[Verb[Any, Any, ..., Any]]
     # Titles that replace `title` when the application has a certain status.
-    title_in: ClassVar[Mapping[str, StrOrPromise]] = {}
+    title_in: ClassVar[Mapping[str, LazyText]] = {}
     # Whether the overview lists the step under "More".
     is_rare: ClassVar[bool] = False
     # Whether a vote that arrives while the step's page is open makes that page stale.
@@ -34,7 +32,7 @@ class ApplicationStep(Step[Application]):
     usual_in: ClassVar[tuple[Status, ...]] = ()
 
     @classmethod
-    def title_for(cls, application: Application) -> StrOrPromise:
+    def title_for(cls, application: Application) -> LazyText:
         """Return the title of this action's button and page. Some actions have another title in certain statuses."""
         return cls.title_in.get(application.status, cls.title)
 
@@ -91,13 +89,13 @@ class ApplicationStep(Step[Application]):
             return None
         return self.fields[name].to_python(self[name].value())
 
-    def take(self, by: User) -> StrOrPromise:
+    def take(self, by: User) -> LazyText:
         self.verb(self.record, by, **self.cleaned_data)
         return self.done
 
 
 def textarea_field(
-    label: StrOrPromise, help_text: StrOrPromise, max_length: int = 5000, rows: int = 6, **options: Any
+    label: LazyText, help_text: LazyText, max_length: int = 5000, rows: int = 6, **options: Any
 ) -> forms.CharField:
     widget = forms.Textarea(attrs={"rows": rows})
     return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)

@@ -1,7 +1,7 @@
 """Steps that reject, close or withdraw an application, or reopen a closed one."""
 
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django import forms
 from django.utils import formats, timezone
@@ -15,12 +15,10 @@ from applications.models.application import TIME_TO_REOPEN
 from applications.terms import may_have_paid
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
 from members.models import Member
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 class Reject(ApplicationStep):
@@ -70,7 +68,7 @@ class Close(ApplicationStep):
             field.choices = [(reason.value, reason.label) for reason in closing.reasons_to_close(self.record)]
 
     def preview(self) -> Preview:
-        sentences: list[StrOrPromise] = [
+        sentences: list[LazyText] = [
             _("The application ends without a decision, and the organisation may apply again."),
             _("The applicant gets an email with the reason and your explanation. No email is sent for spam."),
         ]
@@ -98,7 +96,7 @@ class CloseOverdue(ApplicationStep):
     words = textarea_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
 
     def preview(self) -> Preview:
-        sentences: list[StrOrPromise] = [*describe_answers(self.record)]
+        sentences: list[LazyText] = [*describe_answers(self.record)]
         if may_have_paid(self.record):
             sentences.append(_("Check the bank first: the portal does not see an applicant’s payment, or return it."))
         sentences.append(_("The organisation does not become a member, and may apply again."))
@@ -155,7 +153,7 @@ class Reopen(ApplicationStep):
         application = self.record
         closing.check_may_reopen(application)
         status = closing.status_before_closing(application)
-        sentences: list[StrOrPromise] = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
+        sentences: list[LazyText] = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
         if status == Status.INFORMATION_REQUESTED:
             day = formats.date_format(timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER), "DATE_FORMAT")
             sentences.append(

@@ -2,7 +2,7 @@
 
 from copy import copy
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from django import forms
 from django.core.files.base import ContentFile
@@ -20,6 +20,7 @@ from applications.models.terms import WORDS_LENGTH_MAX
 from applications.terms import Phase, Progress, applications_told_old_account, needs_fee, needs_papers
 from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import CENT, AmountField
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.base.uploads.documents import RemovedFilesField
@@ -28,9 +29,6 @@ from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
 from members.fees.permissions import sees_fees
 from members.models import FeeSettings, User
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 READ_AS_TYPED = _("The applicant reads exactly these words.")
 
@@ -107,7 +105,7 @@ class SendTerms(ApplicationStep, PapersForm):
             self.order_fields(self.field_order)
 
     @classmethod
-    def title_for(cls, application: Application) -> StrOrPromise:
+    def title_for(cls, application: Application) -> LazyText:
         return _("Ask again or set a new date") if Progress(application).was_told else cls.title
 
     @classmethod
@@ -154,7 +152,7 @@ class SendTerms(ApplicationStep, PapersForm):
         mail = self.request().apply_to(unsaved)
         outbox = MailPreview()
         emails.email_applicant(unsaved, mail, put=outbox)
-        sentences: list[StrOrPromise] = [
+        sentences: list[LazyText] = [
             _("The applicant is asked to do what you tick, and is reminded before the last day."),
             _("The application returns to your to-do list when that is done or overdue. You can admit at any time."),
         ]
@@ -166,7 +164,7 @@ class SendTerms(ApplicationStep, PapersForm):
             sentences += [message % {"name": former} for former in similar_former_members(self.record)]
         return Preview(sentences, letters=outbox.letters)
 
-    def take(self, by: User) -> StrOrPromise:
+    def take(self, by: User) -> LazyText:
         files = [*self.cleaned_data.get("papers", []), *self.cleaned_data.get("new_papers", [])]
         self.verb(self.record, by, self.request(), files)
         return self.done
@@ -187,7 +185,7 @@ class AttachPapers(ApplicationStep):
             self.fields["removed"] = removed
 
     @classmethod
-    def title_for(cls, application: Application) -> StrOrPromise:
+    def title_for(cls, application: Application) -> LazyText:
         return _("Attach or remove signed papers") if application.signed_papers.exists() else cls.title
 
     def clean(self) -> dict[str, Any]:

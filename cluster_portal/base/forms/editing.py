@@ -16,7 +16,7 @@ from django.contrib.auth.base_user import AbstractBaseUser
 from django.db.models import Field, Manager, Model
 from django.http import QueryDict
 from django.utils.datastructures import MultiValueDict
-from django.utils.functional import Promise, cached_property
+from django.utils.functional import cached_property
 from django.utils.translation import gettext
 
 from cluster_portal.base.forms.changes import (
@@ -29,6 +29,7 @@ from cluster_portal.base.forms.changes import (
 )
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.history import RecordEdit, recent_revisions
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 
@@ -54,7 +55,7 @@ class OptimisticLockForm(Prompts, forms.Form):
     """
 
     # The error message for a stale page. It says what has changed and what to do.
-    stale: str | Promise
+    stale: LazyText
 
     seen = ShownStateField(label="", required=False)
 

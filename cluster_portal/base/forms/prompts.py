@@ -7,10 +7,11 @@ from django import forms
 from django.core.validators import MaxLengthValidator
 from django.db.models.fields import BLANK_CHOICE_LABEL
 from django.forms.utils import ErrorList, pretty_name
-from django.utils.functional import Promise
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
+
+from cluster_portal.base.lazy_text import LazyText
 
 # For these field types, the prompt also replaces the errors about an invalid value.
 STRICT_FIELDS = (forms.IntegerField, forms.DateField, forms.DateTimeField, forms.EmailField, forms.ChoiceField)
@@ -24,7 +25,7 @@ class Prompts(forms.BaseForm):
     that a field declares in its own `error_messages` are left alone.
     """
 
-    prompts: ClassVar[Mapping[str, str | Promise]] = {}
+    prompts: ClassVar[Mapping[str, LazyText]] = {}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Build the form, then replace its fields' generic error messages with ones that say what to enter."""
@@ -49,7 +50,7 @@ class Prompts(forms.BaseForm):
         return errors
 
 
-def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | None) -> None:
+def set_error_messages(name: str, field: forms.Field, prompt: LazyText | None) -> None:
     """Replace the field's generic "required" error with the message `prompt`, or with one built from its label.
 
     For numbers, dates, email addresses and choices, `prompt` also replaces the errors about an invalid value. Messages
@@ -64,7 +65,7 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
                 messages[code] = prompt
 
 
-def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None:
+def label_blank_choice(field: forms.Field, prompt: LazyText | None) -> None:
     """Relabel Django's blank option of a choice field with the text `prompt`, or else "Choose" or "Not chosen"."""
     if prompt:
         label = str(prompt)
@@ -113,9 +114,9 @@ def allow_overlong_input(field: forms.Field) -> None:
     field.validators = validators
 
 
-def _default_error_message(field: forms.Field, code: str) -> str | Promise | None:
+def _default_error_message(field: forms.Field, code: str) -> LazyText | None:
     for cls in type(field).__mro__:
-        messages: Mapping[str, str | Promise] = vars(cls).get("default_error_messages", {})
+        messages: Mapping[str, LazyText] = vars(cls).get("default_error_messages", {})
         if code in messages:
             return messages[code]
     return None

@@ -1,20 +1,16 @@
 """A form field for a line that is too long for an ordinary input."""
 
-from typing import TYPE_CHECKING
-
 from django import forms
 from django.utils.text import capfirst
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.text.cleaning import clean_line
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 class WrappedLineField(forms.CharField):
     """One optional line of text. It is typed in a text area, so that all of it is in sight."""
 
-    def __init__(self, label: StrOrPromise, max_length: int, rows: int = 2) -> None:
+    def __init__(self, label: LazyText, max_length: int, rows: int = 2) -> None:
         super().__init__(
             label=capfirst(label), max_length=max_length, required=False, widget=forms.Textarea({"rows": rows})
         )

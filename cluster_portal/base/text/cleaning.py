@@ -20,9 +20,10 @@ from django.core.validators import MaxLengthValidator, URLValidator
 from django.db import models
 from django.http import HttpRequest, QueryDict, UnreadablePostError
 from django.utils.deprecation import MiddlewareMixin
-from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.lazy_text import LazyText
 
 LINE_BREAK = re.compile("\r\n|[\r\x0b\x0c\x1c-\x1e\x85\u2028\u2029]")
 # The symbols that a variation selector or a joiner can turn into another emoji.
@@ -95,7 +96,7 @@ def unaccented_lower_words(text: str) -> list[str]:
 DOUBLED_MARKS = re.compile("([„“”])(</?a[^>]*>)?\\1")
 
 
-def collapse_doubled_quotes(words: str | Promise) -> str:
+def collapse_doubled_quotes(words: LazyText) -> str:
     """Collapse doubled quotation marks, which appear when a message quotes a name that already ends with one.
 
     A string that is marked as safe HTML stays safe.

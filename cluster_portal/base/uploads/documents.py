@@ -1,7 +1,5 @@
 """The form fields with which files are attached to a post or an email, and removed from it."""
 
-from typing import TYPE_CHECKING
-
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
@@ -9,13 +7,11 @@ from django.core.files.uploadedfile import UploadedFile
 from django.utils.functional import lazy
 from django.utils.translation import gettext
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, validate_attachment
 from cluster_portal.base.uploads.chosen import KeepsFiles
 from cluster_portal.base.uploads.fields import UploadField
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 ACCEPT_WITH_OFFICE = ",".join([ACCEPT["accept"], *(f".{ending}" for ending in inspection.OFFICE_KINDS)])
 
@@ -38,7 +34,7 @@ class DocumentsField(UploadField[CheckedFile]):
     def keep(self, name: str, checked: CheckedFile) -> None:
         self.widget.keep(checked.name, checked.content)
 
-    def widget_attrs(self, widget: forms.Widget) -> dict[str, StrOrPromise]:
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, LazyText]:
         """Add the message that `sending.js` shows instead of sending too much. A form without a preview replaces it."""
         return {"data-too-much": lazy(_describe_too_much, str)()}
 
@@ -70,7 +66,7 @@ class RemovedFilesField(forms.TypedMultipleChoiceField):
 
     widget = forms.CheckboxSelectMultiple
 
-    def __init__(self, *, label: StrOrPromise, help_text: StrOrPromise = "") -> None:
+    def __init__(self, *, label: LazyText, help_text: LazyText = "") -> None:
         """Create the field without choices, which its form sets."""
         super().__init__(label=label, help_text=help_text, required=False, coerce=int)
 

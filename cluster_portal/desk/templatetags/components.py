@@ -10,10 +10,10 @@ from functools import cache
 from django import template
 from django.template import RequestContext
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.templatetags.lucide import lucide
 from cluster_portal.desk.headings import add_heading_anchors
 from cluster_portal.desk.navigation import Link, parent_page_link
@@ -31,7 +31,7 @@ def icon(name: str) -> SafeString:
 
 
 @register.inclusion_tag("admin/components/status.html")
-def status(word: str | Promise, tone: str = "neutral", shape: str = "") -> dict[str, object]:
+def status(word: LazyText, tone: str = "neutral", shape: str = "") -> dict[str, object]:
     """Render a record's state as a word, a shape and a colour.
 
     `tone` is "good", "neutral", "late", or "decide" for a state that waits for the reader's decision. `shape`

@@ -1,14 +1,10 @@
 """The form fields with which the desk's steps ask for a person."""
 
-from typing import TYPE_CHECKING
-
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.lazy_text import LazyText
 from members.models import Member
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 
 def name_field() -> forms.Field:
@@ -26,7 +22,7 @@ def phone_field() -> forms.Field:
     return _field_like("contact_phone", _("Phone (optional)"))
 
 
-def _field_like(name: str, label: StrOrPromise) -> forms.Field:
+def _field_like(name: str, label: LazyText) -> forms.Field:
     field = forms.fields_for_model(Member, [name], help_texts={name: ""})[name]
     field.label = label
     # The browser would offer the details of the user who is typing.

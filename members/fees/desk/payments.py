@@ -1,7 +1,7 @@
 """The steps that record payments by hand."""
 
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from django import forms
 from django.db.models import Q, QuerySet
@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.dates import day_until_now, short_date
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger
@@ -21,13 +22,8 @@ from members.fees.statements.questions import may_have_paid_warnings, open_quest
 from members.models import Fee, Member, Payment, User
 from members.models.fees import FeeQuerySet
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
-
-def day_until_today_field(
-    label: StrOrPromise, help_text: StrOrPromise = "", *, required: bool = True
-) -> forms.DateField:
+def day_until_today_field(label: LazyText, help_text: LazyText = "", *, required: bool = True) -> forms.DateField:
     return forms.DateField(
         label=label,
         help_text=help_text,

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import TYPE_CHECKING
 
 from django.contrib import admin
 from django.db.models import QuerySet
@@ -12,13 +11,11 @@ from django.utils.html import format_html
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
 from members.fees.desk.rows import FeeRow, load_fee_rows
 from members.models import Fee, Member
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 # The card shows all unpaid fees, and this many of the others. It folds the rest away.
 SETTLED_SHOWN = 2
@@ -85,7 +82,7 @@ class UnpaidFilter(admin.SimpleListFilter):
     title = gettext_lazy("fees")
     parameter_name = "fees"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, StrOrPromise]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, LazyText]]:
         return [("unpaid", _("unpaid")), ("overdue", _("overdue"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:

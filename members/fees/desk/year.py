@@ -10,10 +10,10 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext_lazy
 
+from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.paging import page_of_rows
@@ -30,7 +30,7 @@ from members.models import Fee, FeeSettings, Member, UnansweredEntry
 
 Standing = Fee.Standing
 # Each value of the query parameter `show` has a title, and the states of the fees that it lists.
-FILTERS: dict[str, tuple[str | Promise, set[str]]] = {
+FILTERS: dict[str, tuple[LazyText, set[str]]] = {
     "": (pgettext_lazy("fees", "All"), set(Standing)),
     "unpaid": (pgettext_lazy("fees", "Unpaid"), {Standing.OVERDUE, Standing.UNSENT, Standing.DUE}),
     "overdue": (pgettext_lazy("fees", "Overdue"), {Standing.OVERDUE}),
