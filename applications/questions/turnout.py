@@ -11,6 +11,7 @@ from applications.emails import staff_recipients
 from applications.models import Question
 from applications.models.application import is_reminder_due
 from applications.questions.emails import TEMPLATE_PREFIX
+from cluster_portal.base.kept_sql import NOW
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import queue_mails
 
@@ -21,8 +22,7 @@ NOTICE_PERIOD = timedelta(days=DAYS_BEFORE_LAST + 1)
 
 def questions_ending_soon() -> QuerySet[Question]:
     """Return the open questions whose last day is at most two days away."""
-    now = timezone.now()
-    return Question.objects.filter(status=Question.Status.VOTING, ballot__closes_at__range=(now, now + NOTICE_PERIOD))
+    return Question.objects.filter(status=Question.Status.VOTING, ballot__closes_at__range=(NOW, NOW + NOTICE_PERIOD))
 
 
 @transaction.atomic
