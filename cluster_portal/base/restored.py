@@ -10,8 +10,10 @@ from django.conf import settings
 
 from cluster_portal.base.folders import is_running, local_command
 from cluster_portal.base.models import RestoredCopy
+from cluster_portal.base.requests.memo import cache_per_request
 
 
+@cache_per_request
 def restored_copy() -> RestoredCopy | None:
     """Return the `RestoredCopy` row if the database is a restored backup whose tasks are still paused, or else None."""
     return RestoredCopy.objects.first()

@@ -12,7 +12,7 @@ from typing import cast
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 
-# The results by function and argument. It is None outside a GET or HEAD request.
+# The results by function and arguments. It is None outside a GET or HEAD request.
 _results: ContextVar[dict[Hashable, object] | None] = ContextVar("results of this request", default=None)
 
 
@@ -31,22 +31,20 @@ def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> 
     return middleware
 
 
-def cache_per_request[Argument: Hashable, Result](
-    function: Callable[[Argument], Result],
-) -> Callable[[Argument], Result]:
-    """Decorate a function of one argument so that a GET or HEAD request calls it only once for each value.
+def cache_per_request[*Arguments, Result](function: Callable[[*Arguments], Result]) -> Callable[[*Arguments], Result]:
+    """Decorate a function so that a GET or HEAD request calls it only once with the same arguments.
 
     The result is shared, so callers must not modify it.
     """
 
     @wraps(function)
-    def remembering(argument: Argument) -> Result:
+    def remembering(*arguments: *Arguments) -> Result:
         results = _results.get()
         if results is None:
-            return function(argument)
-        key = (function, argument)
+            return function(*arguments)
+        key = (function, arguments)
         if key not in results:
-            results[key] = function(argument)
+            results[key] = function(*arguments)
         return cast(Result, results[key])
 
     return remembering
