@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 from itertools import chain
+from sys import intern
 from typing import NamedTuple
 
 from cluster_portal.base.text.bilingual import fields_current_language_first
@@ -33,7 +34,8 @@ class Facets(NamedTuple):
 def facets_of_members() -> dict[int, Facets]:
     """Return the facets of every active member, by its primary key."""
     rows = Member.objects.public().order_by().values_list("pk", *Facets._fields)
-    return {row[0]: Facets(*row[1:]) for row in rows}
+    # A name that many members share is then pickled, and read from the cache, only once.
+    return {pk: Facets(list(map(intern, offers)), list(map(intern, seeks)), *rest) for pk, offers, seeks, *rest in rows}
 
 
 @cached_part

@@ -45,6 +45,7 @@ class Highlighter:
         self._beginnings = {_bare(word)[:2] for word in self.words}
         # The cards of a page repeat the same words many times.
         self._matched: dict[str, set[str]] = {}
+        self._marked: dict[str, SafeString] = {}
 
     def words_in(self, text: str) -> set[str]:
         """Return those words of the search that the text has."""
@@ -58,7 +59,12 @@ class Highlighter:
 
     def mark(self, text: str) -> SafeString:
         """Return the text as escaped HTML, with the matching words in <mark> elements."""
-        if not self.words:
+        if text not in self._marked:
+            self._marked[text] = self._mark(text)
+        return self._marked[text]
+
+    def _mark(self, text: str) -> SafeString:
+        if not self.words_in(text):
             return conditional_escape(text)
         parts = []
         end = 0
