@@ -1,10 +1,12 @@
 """Tests of the migration that removes the addresses which stopped being primary under earlier versions."""
 
+from datetime import timedelta
 from importlib import import_module
 
 import pytest
 from allauth.account.models import EmailAddress
 from django.db import connection
+from django.utils import timezone
 
 from members.models import AccountChange, User
 from tests.support import factories
@@ -49,4 +51,11 @@ def test_an_added_address_stays(person):
 def test_a_spare_address_that_is_older_than_the_primary_one_stays(person):
     EmailAddress.objects.create(user=person, email="trecias@example.org", verified=True).set_as_primary()
     EmailAddress.objects.get(email=FIRST).delete()
+    assert addresses_after_upgrade(person) == {SECOND, "trecias@example.org"}
+
+
+def test_a_former_address_goes_although_the_record_of_its_change_has_expired(person):
+    User.objects.filter(pk=person.pk).update(date_joined=timezone.now() - AccountChange.KEPT - timedelta(days=1))
+    EmailAddress.objects.get(email=SECOND).set_as_primary()
+    EmailAddress.objects.create(user=person, email="trecias@example.org", verified=True)
     assert addresses_after_upgrade(person) == {SECOND, "trecias@example.org"}
