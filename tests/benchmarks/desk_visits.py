@@ -6,6 +6,7 @@ database, the coordinator's session key, and the path and number of queries of e
 
 import json
 import sys
+from uuid import uuid4
 
 import django
 from django.conf import settings
@@ -25,7 +26,7 @@ def main(sizes: list[str]) -> None:
     clusters = []
     for size in sizes:
         members, ballots = map(int, size.split(":"))
-        database = f"desk_{members}"
+        database = f"desk_{uuid4().hex}"
         copy(f"members_{members}", database)
         use(database)
         coordinator = create_activity(ballots)

@@ -123,7 +123,7 @@ def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
     for action in actions.EVERYDAY:
         action(stopwatch)
     assert len(stopwatch.times) == 12
-    assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY}
+    assert waiting.GOALS.keys() - stopwatch.times.keys() == {"the first start", waiting.MEMORY, *waiting.PAGES}
 
 
 def test_the_coordinators_recurring_work_is_timed(portal, monkeypatch):
@@ -149,6 +149,7 @@ def test_without_the_previous_releases_commit_the_times_stand_alone(monkeypatch)
     monkeypatch.setitem(COMMITS, PREVIOUS_VERSION, "1" * 40)
     monkeypatch.setattr(waiting, "measure_demo", lambda _bench: {waiting.MEMORY: 400})
     monkeypatch.setattr(waiting, "measure_actions", lambda _bench: {"a log-in": 200})
+    monkeypatch.setattr(waiting, "measure_pages", lambda _bench: {})
     figures = waiting.measure(SimpleNamespace(effort=bench.QUICK, note=print))
     assert list(figures) == [Figure(waiting.MEMORY, 400, "MB"), Figure("a log-in", 200, "ms")]
 

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
 from statistics import median
 from uuid import uuid4
@@ -14,7 +15,7 @@ from uuid import uuid4
 from cluster_portal.local_services.folder import ROOT
 from tests.benchmarks import actions, load
 from tests.benchmarks.actions import Stopwatch
-from tests.benchmarks.bench import Bench
+from tests.benchmarks.bench import PORTAL, Bench, Server, Target
 from tests.benchmarks.figures import Figure
 from tests.released import COMMITS, PREVIOUS_VERSION
 from tests.support.processes import eventually, free_port
@@ -27,7 +28,6 @@ MEMORY = "the demo's memory"
 # As a guard against slowing down, these figures may be at most this share of the previous release's.
 GUARDED = (
     "the first start",
-    MEMORY,
     "a log-in",
     "opening a written vote",
     "an import's longest SQL statement",
@@ -35,7 +35,14 @@ GUARDED = (
     "sending notices",
     "asking for figures",
 )
-GOALS = dict.fromkeys(GUARDED, 1.15)
+# These pages are opened among the usual number of members. Each has its path and its goal.
+PAGES = {
+    "the desk's start page": ("/admin/", 0.6),
+    "the desk's log": ("/admin/log/", 0.8),
+    "a search that fills a page of cards": ("/nariai/?q=suvirinimas", 0.75),
+}
+PAGE_REQUESTS = 15
+GOALS = dict.fromkeys(GUARDED, 1.15) | {MEMORY: 0.92} | {name: goal for name, (_path, goal) in PAGES.items()}
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
@@ -43,6 +50,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
     with running_previous_release(bench) as previous:
         yield from compare(measure_demo, bench, previous, min(rounds, DEMO_ROUNDS_MAX))
         yield from compare(measure_actions, bench, previous, rounds)
+        yield from compare(measure_pages, bench, previous, rounds)
 
 
 def compare(
@@ -104,6 +112,24 @@ def install_commit(commit: str, folder: Path) -> Path:
 def measure_actions(bench: Bench) -> dict[str, float]:
     printed = bench.run("tests.benchmarks.actions", str(bench.effort.small), str(bench.effort.usual))
     return json.loads(printed.splitlines()[-1])
+
+
+def measure_pages(bench: Bench) -> dict[str, float]:
+    server, session = serve_cluster_in_use(bench)
+    times = {}
+    for name, (path, _goal) in PAGES.items():
+        # Most searches are made by buyers, who have no account.
+        target = Target(server, [path], session if path.startswith("/admin/") else "")
+        times[name] = bench.ask(target, 1, PAGE_REQUESTS).p50
+    return times
+
+
+@cache
+def serve_cluster_in_use(bench: Bench) -> tuple[Server, str]:
+    """Return the web server, which stays for all rounds, and the coordinator's session key."""
+    printed = bench.run("tests.benchmarks.desk_visits", f"{bench.effort.usual}:{bench.effort.ballots}")
+    [cluster] = json.loads(printed.splitlines()[-1])
+    return bench.serve(PORTAL, cluster["database"], workers=1), cluster["session"]
 
 
 def measure_demo(bench: Bench) -> dict[str, float]:
