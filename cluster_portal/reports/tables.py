@@ -20,13 +20,13 @@ Value = int | Decimal | date | str | None
 class ReportRow:
     """A row of a report table.
 
-    A value of None means that nothing is on record, which is different from zero. `address` is the URL path of the
+    A value of None means that nothing is on record, which is different from zero. `url` is the path of the
     desk's list with the records that the row counts.
     """
 
     label: str
     values: Sequence[Value]
-    address: str = ""
+    url: str = ""
     # Whether a figure is also shown large at the top of the yearly report, and the whole of which it is a part there.
     is_key: bool = False
     out_of: int = 0
@@ -67,7 +67,7 @@ def monthly_email_figures(year: int) -> list[ReportRow]:
     first_day = date(year, 1, 1)
     last_day = date(year, 12, 31)
     return [
-        ReportRow(label=str(figure.words), values=[figure.count(first_day, last_day)], address=figure.whole_list(year))
+        ReportRow(label=str(figure.words), values=[figure.count(first_day, last_day)], url=figure.whole_list(year))
         for figure in COUNTED
     ]
 

@@ -116,9 +116,9 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     # These make the chart's last bar grow, although they are not among those who joined.
     entered = [member.name for member in undated if chart and timezone.localdate(member.created_at).year == year]
     # A member that left twice is named once, as it is counted. The workbook has both days.
-    departed = {row.address: row.label for row in _departed_member_rows(year)}
+    departed = {row.url: row.label for row in _departed_member_rows(year)}
     joined = joined_member_rows(year)
-    if any(row.address in departed for row in joined):
+    if any(row.url in departed for row in joined):
         notes.append(_("A member that joined or left several times in the year is counted once in each list."))
     named = {
         _("Joined the cluster"): [row.label for row in joined],

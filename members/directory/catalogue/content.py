@@ -61,7 +61,7 @@ def render_catalogue(wanted: DirectoryQuery) -> bytes:
         "date": formats.date_format(timezone.localdate()),
         "figures": _key_figures(members, len(offer_index)),
         "contacts": [line for line in (cluster.contact_person, cluster.contact_email, phone) if line],
-        "address": shorten_url_for_display(url),
+        "shown_url": shorten_url_for_display(url),
         "members": list(map(_member_words, cards, offers, strict=True)),
         "groups": _index_of_groups(members, wanted),
         "offers": offer_index,

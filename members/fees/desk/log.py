@@ -179,7 +179,7 @@ def member_timeline_entries(lines: list[LogLine]) -> list[Entry]:
             icon="euro",
             what="",
             subject=line.instance.title,
-            address=line.url,
+            url=line.url,
             who=_author(line),
             details=line.sentences,
             changes=line.changes,

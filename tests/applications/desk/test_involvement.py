@@ -37,5 +37,5 @@ def test_the_timeline_names_neither_the_subject_nor_the_choice(desk, applicant, 
     voting.cast_vote(application, founders[0].voter, "against", "Netinka.")
     page = desk.get(overview_url(founders[0]), {"show": "votes"})
     [entry] = page.context["timeline"].entries
-    assert (entry.what, entry.subject, entry.address, entry.who, entry.text) == ("Balsavo", "", "", "", "")
+    assert (entry.what, entry.subject, entry.url, entry.who, entry.text) == ("Balsavo", "", "", "", "")
     assert application.name not in page.text

@@ -88,7 +88,7 @@ def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founder
     MembershipStep.objects.create(member=gone, kind="end", day=date(this, 1, 1), joined_on=gone.joined_on)
     checked = 0
     for row in [*summary_figure_rows(this), *summary_figure_rows(this - 1)]:
-        if row.address.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.address).context):
+        if row.url.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.url).context):
             assert (page["cl"].result_count, str(row)) == (row.values[0] or 0, str(row))
             checked += 1
     assert checked >= 10
@@ -104,8 +104,8 @@ def test_the_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(languag
     tables = page.context["report"].listings()
     for table in tables:
         for row in table.rows:
-            if row.address.startswith("/admin/"):
-                assert desk.get(row.address).status_code == 200, row  # The list must accept the link's filter.
+            if row.url.startswith("/admin/"):
+                assert desk.get(row.url).status_code == 200, row  # The list must accept the link's filter.
     document = desk.get(reverse("admin:report-year-pdf", args=[year])).content
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)
