@@ -6,6 +6,7 @@ from django.db import transaction
 from django.db.models import Prefetch
 from django.utils import timezone
 
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import assign_roles, wanted_roles
 from members.fees import ledger
@@ -24,7 +25,7 @@ def convert_old_rows() -> None:
         return
     with transaction.atomic():
         ledger.lock_ledger()
-        for mail in without_roles.filter(topic__startswith="fee:"):
+        for mail in without_roles.filter(topic__startswith=Label.prefix("fee")):
             _label_fee_email(mail)
         for mail in without_roles.unsent():
             _label_unsent_email(mail)

@@ -16,6 +16,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.duplicates import find_possible_duplicates
 from members.fees.account import load_member_account
@@ -104,8 +105,8 @@ def describe_check_digits(application: Application) -> dict[str, str]:
 def describe_answers(application: Application) -> list[str]:
     """Say what an approved applicant has done, and when it last wrote to the coordinator."""
     sentences = describe_stages(application)
-    questions = OutgoingMail.objects.filter(series__startswith=f"questions:{application.pk}:", topic=application.topic)
-    if question := questions.order_by("pk").last():
+    mails = OutgoingMail.objects.filter(topic=application.topic)
+    if question := mails.filter(series__startswith=Label.prefix("questions", application.pk)).order_by("pk").last():
         message = _("The applicant wrote to you on %(day)s. The message is in your mailbox.")
         sentences.append(message % {"day": short_date(timezone.localdate(question.created_at))})
     return sentences

@@ -42,6 +42,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.models import User
 from members.permissions import logged_in_user_or_403, roles_of
@@ -101,7 +102,7 @@ def _email_question_to_staff(application: Application, person: User, question: s
 
 def _question_series_key(application: Application, person: User) -> str:
     """Return the key that groups, in the outbox, the emails with this user's questions about the application."""
-    return f"questions:{application.pk}:{person.pk}"
+    return Label.of("questions", application.pk, person.pk)
 
 
 def _last_question_time(application: Application, person: User) -> datetime | None:

@@ -10,6 +10,7 @@ from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.kept import KeptFile
+from cluster_portal.mail.labels import Label
 
 
 @pghistory.track(obj_field=pghistory.ObjForeignKey(related_name="events"))
@@ -37,7 +38,7 @@ class Meeting(models.Model):
     @property
     def topic(self) -> str:
         """The key that groups this meeting's emails in the outbox."""
-        return f"meeting:{self.pk}"
+        return Label.of("meeting", self.pk)
 
 
 class MeetingScan(KeptFile):

@@ -17,6 +17,7 @@ from applications.models.vote import workflow_only_write_trigger
 from cluster_portal.base.examples import MayBeExample
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
+from cluster_portal.mail.labels import Label
 from members.models import Member
 
 if TYPE_CHECKING:
@@ -129,7 +130,7 @@ class Question(MayBeExample, models.Model):
 
     @property
     def topic(self) -> str:
-        return f"question:{self.pk}"
+        return Label.of("question", self.pk)
 
     @property
     def is_open(self) -> bool:

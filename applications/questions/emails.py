@@ -19,6 +19,7 @@ from applications.questions.replies import reply_address_of
 from applications.questions.roll import VotingRight, voting_rights
 from applications.vote_links import VoteLink
 from cluster_portal.mail.kinds import GAVE_ADDRESS
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Member, MemberInvitation, Representative, User
@@ -51,7 +52,7 @@ class _Copy(NamedTuple):
 
 def series_of(question_topic: str, member_pk: int) -> str:
     """Return the series of one member's emails about a question."""
-    return f"{question_topic}:member:{member_pk}"
+    return Label.of(question_topic, "member", member_pk)
 
 
 def recall_emails(question: Question, *mails: str) -> None:

@@ -8,6 +8,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail
 
 # The roles that an email is for, or a mapping that gives each recipient's address its own. A role without a member,
@@ -63,8 +64,8 @@ def wanted_roles(mail: OutgoingMail, wanted: WantedRoles | None = None) -> Colle
     if mail.kind in ALWAYS_SENT:
         return ()
     if wanted is None:
-        of_topic = OF_TOPIC.get(mail.topic.partition(":")[0], OF_UNKNOWN_TOPIC)
-        return [role.format(pk=mail.topic_pk) for role in of_topic]
+        topic = Label(mail.topic)
+        return [role.format(pk=topic.pk) for role in OF_TOPIC.get(topic.name, OF_UNKNOWN_TOPIC)]
     if isinstance(wanted, Mapping):
         return wanted[mail.to]
     return wanted

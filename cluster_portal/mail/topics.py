@@ -10,9 +10,10 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.permissions import Account
+from cluster_portal.mail.labels import Label
 
 Topics = dict[str, tuple[LazyText, type[Model] | None]]
-# This maps the name of a topic to its label and, for topics such as "member:12", to the model of the primary key.
+# This maps the name of a topic to its title and, for topics such as "member:12", to the model of the primary key.
 TOPICS: Topics = {}
 # A confidential email with one of these topics keeps its body when it fails, so that it can be resent. So does a
 # message that a person wrote. Other confidential emails contain log-in codes, invitations and the like, so their bodies
@@ -29,24 +30,18 @@ def emails_hidden_from(user: Account) -> Q:
     hidden = Q()
     for name, may_see in RESTRICTED.items():
         if not may_see(user):
-            hidden |= Q(topic=name) | Q(topic__startswith=f"{name}:")
+            hidden |= Q(topic=name) | Q(topic__startswith=Label.prefix(name))
     return hidden
 
 
-def keeps_body_on_failure(topic: str) -> bool:
-    """Return whether a confidential email with this topic keeps its body after a failed delivery."""
-    return topic.partition(":")[0] in KEPT_ON_FAILURE
-
-
-def describe_topic(topic: str) -> str:
-    """Return a readable label for an email's topic, such as "Member: Alfa" for "member:12"."""
-    name, _colon, pk = topic.partition(":")
-    if name not in TOPICS:
+def describe_topic(topic: Label) -> str:
+    """Return a readable title for an email's topic, such as "Member: Alfa" for "member:12"."""
+    if topic.name not in TOPICS:
         return _("Other")
-    label, model = TOPICS[name]
-    if model is None or not pk.isdecimal():
-        return str(label)
-    record = model._base_manager.filter(pk=pk).first()
+    title, model = TOPICS[topic.name]
+    if model is None or not topic.pk:
+        return str(title)
+    record = model._base_manager.filter(pk=topic.pk).first()
     if record is None:
-        return _("%(what)s no. %(number)s, deleted") % {"what": label, "number": pk}
-    return f"{label}: {record}"
+        return _("%(what)s no. %(number)s, deleted") % {"what": title, "number": topic.pk}
+    return f"{title}: {record}"

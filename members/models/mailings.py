@@ -9,12 +9,13 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.text.cleaning import LineField
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import TEST, MailFile, OutgoingMail, OutgoingMailQuerySet
 from members.models.member import Representative
 
 # An email to members that was written from an event's page is `about` this name, a colon and the event's primary key.
 MEMBERS_OF_EVENT = "event-members"
-TO_MEMBERS = Q(about="") | Q(about__startswith=f"{MEMBERS_OF_EVENT}:")
+TO_MEMBERS = Q(about="") | Q(about__startswith=Label.prefix(MEMBERS_OF_EVENT))
 
 
 class Mailing(models.Model):
@@ -85,12 +86,12 @@ class Mailing(models.Model):
     @property
     def topic(self) -> str:
         """Return the label, such as "mailing:12", that marks this mailing's emails in the queue of outgoing email."""
-        return f"mailing:{self.pk}"
+        return Label.of("mailing", self.pk)
 
     @property
     def is_to_members(self) -> bool:
         """Return whether the mailing goes to its `members`. `TO_MEMBERS` is the same condition for a query."""
-        return self.about.partition(":")[0] in ("", MEMBERS_OF_EVENT)
+        return Label(self.about).name in ("", MEMBERS_OF_EVENT)
 
     @property
     def languages(self) -> list[str]:

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_noop
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import remaining_roles, roles_by_address
 from members.models import Member, MemberInvitation, User
@@ -97,7 +98,7 @@ class QueuedEmails(AddressedTable[OutgoingMail]):
 
     def own_rows(self, user: User, address: str) -> list[OutgoingMail]:
         """Return only the emails whose roles have left with the user, if anything stays for the address's readers."""
-        mails = [mail for mail in self.rows_at(address) if mail.topic.partition(":")[0] not in MAILBOX_TOPICS]
+        mails = [mail for mail in self.rows_at(address) if Label(mail.topic).name not in MAILBOX_TOPICS]
         if not any(table.rows_at(address).exists() for table in TABLES if table is not self):
             return mails
         held = roles_by_address([address])[address.lower()]

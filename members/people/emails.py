@@ -17,6 +17,7 @@ from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import Account, DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import LETTER, BadAddress, OutgoingMail
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients, queue_mails, queue_notification
 from members.models import (
@@ -248,8 +249,8 @@ def email_erasure_completed(number: int, address: str, language: str) -> None:
     This email is itself erased from the outbox once it is sent.
     """
     queue_mails(
-        key=f"{ERASED}:{number}",
-        series=f"{ERASED}:{number}",
+        key=Label.of(ERASED, number),
+        series=Label.of(ERASED, number),
         recipients=[Recipient(address, language)],
         template="members/emails/erased",
         topic="account",
@@ -343,7 +344,7 @@ def email_code_to_message_author(address: str, code: str) -> None:
 
 def organisation_topic(organisation: Organisation) -> str:
     """Return the label that groups outgoing emails about a member or an application, such as "member:12"."""
-    return f"{organisation._meta.model_name}:{organisation.pk}"
+    return Label.of(str(organisation._meta.model_name), organisation.pk)
 
 
 def invitation_outbox_key(invitation: Invitation) -> str:
@@ -351,7 +352,7 @@ def invitation_outbox_key(invitation: Invitation) -> str:
 
     It is stored in `OutgoingMail.series`.
     """
-    return f"{invitation._meta.model_name}:{invitation.pk}"
+    return Label.of(str(invitation._meta.model_name), invitation.pk)
 
 
 def email_invitation(invitation: Invitation, person: User | None, token: str) -> None:

@@ -22,6 +22,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.mail import outbox
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import ErasureRequest, Member, Representative, User
 from members.people import emails
@@ -142,8 +143,7 @@ def anonymise_sent_erasure_emails() -> None:
     status = OutgoingMail.Status
     notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
     for mail in notices:
-        user_pk = int(mail.series.partition(":")[2])
-        outbox.anonymise_emails(notices.filter(pk=mail.pk), placeholder_email_address(user_pk))
+        outbox.anonymise_emails(notices.filter(pk=mail.pk), placeholder_email_address(Label(mail.series).pk))
         BadAddress.objects.filter(address=mail.to.lower()).delete()
 
 

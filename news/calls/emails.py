@@ -2,6 +2,7 @@
 
 from django.utils.translation import gettext as _
 
+from cluster_portal.mail.labels import Label
 from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mail.mailings import recipients_by_member
 from members.models import Member
@@ -13,7 +14,7 @@ def call_series_key(post: Post) -> str:
 
     The invitations to the call have a different label, `post.topic`.
     """
-    return f"call:{post.pk}"
+    return Label.of("call", post.pk)
 
 
 def interested_member_recipients(post: Post) -> MailingRecipients:

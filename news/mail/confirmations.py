@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, count_and_check_limit
 from cluster_portal.base.text.cleaning import canonical_email_address
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
@@ -37,7 +38,7 @@ def confirmation_mails() -> OutgoingMailQuerySet:
 
 def registration_confirmations(post_pk: int) -> OutgoingMailQuerySet:
     """Return the emails that ask to confirm a registration for this event."""
-    return confirmation_mails().filter(occasion__startswith=f"{REGISTRATION_TOPIC}:{post_pk}:")
+    return confirmation_mails().filter(occasion__startswith=Label.prefix(REGISTRATION_TOPIC, post_pk))
 
 
 def count_and_allow_confirmation(client: str) -> bool:

@@ -8,21 +8,17 @@ from collections.abc import Callable
 from datetime import datetime
 
 from django.db import transaction
-from django.db.models import CharField, Exists, OuterRef, Value
-from django.db.models.functions import Cast, Concat
+from django.db.models import Exists, OuterRef
+from django.db.models.functions import Concat
 
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_mails, queue_notification
 from cluster_portal.mail.placeholders import lazy_url
 from members.people.emails import users_as_recipients
 from news.models import Post, PostQuerySet, Proposal
 
-ACCEPTED = "proposal:post:"
-
-
-def _accepted_post_email_topic(post: Post) -> str:
-    """Return the topic of the emails that tell the author what became of the post that they proposed."""
-    return f"{ACCEPTED}{post.pk}"
+ACCEPTED = "proposal:post"
 
 
 def notify_author_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
@@ -43,13 +39,13 @@ def notify_author_of_return(proposal: Proposal, note: str, put: Callable[..., No
 
 def posts_with_unnotified_author() -> PostQuerySet:
     """Return the proposed posts whose author has not been emailed that they have appeared."""
-    topic = Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField()))
+    topic = Label.in_sql(ACCEPTED, OuterRef("pk"))
     return Post.objects.filter(~Exists(_emails_with_topic(topic)), author__isnull=False)
 
 
 def has_author_to_notify(post: Post) -> bool:
     """Return whether the post has an author who has access and has not been told that it has appeared."""
-    return post.acting_author() is not None and not _emails_with_topic(_accepted_post_email_topic(post)).exists()
+    return post.acting_author() is not None and not _emails_with_topic(Label.of(ACCEPTED, post.pk)).exists()
 
 
 def notify_author_of_publication(post: Post) -> None:
@@ -61,7 +57,7 @@ def notify_author_of_publication(post: Post) -> None:
 def notify_overlooked_authors(published_before: datetime) -> None:
     """Email the authors of posts that grew too old to be announced while no worker ran."""
     # A discarded email counts too, or every run would queue it again.
-    earlier = OutgoingMail.objects.filter(topic=Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField())))
+    earlier = OutgoingMail.objects.filter(topic=Label.in_sql(ACCEPTED, OuterRef("pk")))
     missed = Post.objects.live().filter(published_at__lte=published_before, mailed_at=None, cancelled_at=None)
     for post in missed.filter(~Exists(earlier), author__isnull=False).select_for_update(skip_locked=True, of=("self",)):
         notify_author_of_publication(post)
@@ -74,7 +70,7 @@ def notify_author_of_deletion(post: Post) -> None:
 
 def cancel_publication_email(post: Post) -> int:
     """Cancel the unsent email which says that the post has appeared, and return how many emails that was."""
-    return OutgoingMail.objects.filter(topic=_accepted_post_email_topic(post)).recall()
+    return OutgoingMail.objects.filter(topic=Label.of(ACCEPTED, post.pk)).recall()
 
 
 def _emails_with_topic(topic: str | Concat) -> OutgoingMailQuerySet:
@@ -86,7 +82,7 @@ def _notify_author_once(post: Post, template: str) -> None:
     """Queue the email for the post's author, if they still wait to hear of it. The caller must lock the post's row."""
     if post.author is None or not has_author_to_notify(post):
         return
-    topic = _accepted_post_email_topic(post)
+    topic = Label.of(ACCEPTED, post.pk)
     # The title is read when the email is rendered, so that it is in the author's language.
     context = {"title": lambda: post.title, "link": post.emailed_link}
     roles = [f"person:{post.member_id}"]

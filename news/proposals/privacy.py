@@ -8,6 +8,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
@@ -56,8 +57,8 @@ def _erase_old_proposals_and_authors(period: timedelta) -> int:
     The recipients of equally old emails about proposals are erased too, because they would reveal the author.
     """
     count = delete_proposals(_old_proposals(period)) + _old_posts_with_author(period).update(author=None)
-    mails = OutgoingMail.objects.filter(topic__startswith="proposal:", created_at__lt=timezone.now() - period)
-    anonymise_emails(mails, FORGOTTEN)
+    mails = OutgoingMail.objects.filter(topic__startswith=Label.prefix("proposal"))
+    anonymise_emails(mails.filter(created_at__lt=timezone.now() - period), FORGOTTEN)
     return count
 
 

@@ -2,9 +2,10 @@
 
 from collections.abc import Collection
 
-from django.db.models import OuterRef, Subquery, TextField, Value
-from django.db.models.functions import Concat, JSONArray, JSONObject
+from django.db.models import F, OuterRef, Subquery
+from django.db.models.functions import JSONArray, JSONObject
 
+from cluster_portal.mail.labels import Label
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from members.models import Fee, PaymentNotice
 
@@ -19,7 +20,7 @@ GONE = [OutgoingMail.Status.SENDING, OutgoingMail.Status.SENT, OutgoingMail.Stat
 
 def fee_topic(fee_pk: int) -> str:
     """Return the topic of the emails about a fee. An email about several fees of a member has that of the first."""
-    return f"fee:{fee_pk}"
+    return Label.of("fee", fee_pk)
 
 
 def fee_emails_of_members(member_pks: Collection[int]) -> OutgoingMailQuerySet:
@@ -32,7 +33,7 @@ def last_emailed_at_annotation() -> Subquery:
     fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef("fee__member")))
     emails = OutgoingMail.objects.filter(
         # The topic has an index, but names only the first fee of an email.
-        topic__in=fees_of_member.values(topic=Concat(Value("fee:"), "pk", output_field=TextField())),
+        topic__in=fees_of_member.values(topic=Label.in_sql("fee", F("pk"))),
         facts__contains=JSONObject(fees=JSONArray(JSONObject(notice=OuterRef("pk")))),
         kind=NOTICE,
         status=OutgoingMail.Status.SENT,
