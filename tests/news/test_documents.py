@@ -11,7 +11,7 @@ from cluster_portal.base.models import ChosenFile
 from cluster_portal.base.tasks import forget_expired
 from cluster_portal.base.uploads.attachments import validate_attachment
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS, OLD_OFFICE
-from members.import_export.downloads import build_workbook
+from cluster_portal.reports.workbooks import build_workbook
 from news.models import Document, Post
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -35,7 +35,7 @@ def post(db):
 def test_files_are_named_by_their_content_and_only_a_pdf_opens_in_the_browser(desk, client, post):
     contents = {
         "pdf": PDF,
-        "xlsx": build_workbook([["Darbas"]]),
+        "xlsx": build_workbook({"Sheet": [["Darbas"]]}),
         "docx": open_xml(OFFICE_KINDS["docx"]),
         "pptx": open_xml(OFFICE_KINDS["pptx"], **{f"ppt/slides/{number}.xml": "" for number in range(300)}),
         "odt": zipped({"mimetype": OFFICE_KINDS["odt"], "Basic/": ""}),

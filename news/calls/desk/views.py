@@ -7,7 +7,8 @@ from django.utils.translation import pgettext
 
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.reports.desk.views import FILES
-from members.import_export.downloads import build_workbook, column_title
+from cluster_portal.reports.workbooks import build_workbook
+from members.import_export.downloads import column_title
 from news.models import CallAnswer, Post
 from news.questions.results import with_reply_columns
 
@@ -23,7 +24,7 @@ def _answers_workbook(post: Post) -> bytes:
     ]
     if post.is_survey:
         table = [[member, *rest] for member, _text, *rest in table]
-    return build_workbook(with_reply_columns(table, post, answers))
+    return build_workbook({"Sheet": with_reply_columns(table, post, answers)})
 
 
 def download_answers(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
