@@ -9,6 +9,7 @@ from applications.models.own_questions import load_answers
 from applications.models.revision import load_related_objects
 from applications.shown_answers import Answer, format_answers, format_own_answers
 from cluster_portal.base.dates import localize_stored_date
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import AttachedFile
@@ -87,5 +88,4 @@ def render_revision_pdf(revision: Revision, language: str) -> AttachedFile:
 
 def revision_pdf_response(revision: Revision) -> HttpResponse:
     name, content = render_revision_pdf(revision, current_language())
-    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
-    return HttpResponse(content, content_type="application/pdf", headers=headers)
+    return download_response(content, name)

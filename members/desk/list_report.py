@@ -16,12 +16,13 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.issuer import describe_issuer
-from cluster_portal.reports.desk.views import FILES, download_response
+from cluster_portal.reports.desk.views import EXTENSIONS
 from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Chapter, Listing, Report, fill_in_todays_date
 from cluster_portal.reports.permissions import first_recorded_day
@@ -61,7 +62,7 @@ def list_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
         return site.show(request, template, TITLE, form=form)
     day = form.cleaned_data["day"]
     extension = request.GET.get("download", "")
-    if extension in FILES:
+    if extension in EXTENSIONS:
         with translation.override(form.cleaned_data["language"]):
             return _download(day, extension)
     report = list_of_members(day)
@@ -87,7 +88,7 @@ def _download(day: date, extension: str) -> HttpResponse:
         issuer = " · ".join(part for part in (identity().name, describe_issuer(identity())) if part)
         top_lines = [issuer, report.title, chapter.title, f"{report.status} {report.caveat}".strip()]
         content = render_workbook(report.listings(), " ".join(chapter.notes), top_lines)
-    return download_response(content, f"{TITLE} {day}", extension)
+    return download_response(content, f"{TITLE} {day}.{extension}")
 
 
 def list_of_members(day: date) -> Report:

@@ -52,4 +52,4 @@ def organisation_notice_pdf(request: HttpRequest, slug: str, pk: int) -> HttpRes
     if member is None or not is_owner(logged_in_user_or_403(request), member):
         raise PermissionDenied
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), fee__member=member, pk=pk)
-    return pdf_response(request, notice, current_language())
+    return pdf_response(notice, current_language())

@@ -23,6 +23,7 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
 from cluster_portal.base.forms.changes import format_field_value
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from cluster_portal.desk.log.trails import describe_admin_log_entry
 from cluster_portal.reports import documents
@@ -116,9 +117,7 @@ def personal_data_zip_response(user: User) -> HttpResponse:
     """
     with DOWNLOADS.occupy_slot():
         file = build_personal_data_zip(user)
-    response = HttpResponse(file, content_type="application/zip")
-    response["Content-Disposition"] = f'attachment; filename="{file_name()}-{timezone.localdate()}.zip"'
-    return response
+    return download_response(file, f"{file_name()}-{timezone.localdate()}.zip")
 
 
 def file_name() -> str:

@@ -6,8 +6,8 @@ from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import URLPattern, path
 from django.utils import timezone
-from django.utils.http import content_disposition_header
 
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.documents import render_report_pdf, render_workbook
@@ -21,12 +21,12 @@ from cluster_portal.reports.permissions import (
 )
 from cluster_portal.reports.tables import YEAR, compute_tables
 
-FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
+EXTENSIONS = ("pdf", "xlsx")
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     patterns = [path("reports/year/", site.admin_view(partial(report_page, site)), name="report-year")]
-    for extension in FILES:
+    for extension in EXTENSIONS:
         view = site.admin_view(partial(report_file, extension))
         patterns.append(path(f"reports/year/<int:year>.{extension}", view, name=f"report-year-{extension}"))
     return patterns
@@ -58,7 +58,7 @@ def requested_year(request: HttpRequest, year: str) -> int:
 def report_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
     """Show the report, or send it as a file if the `download` query parameter gives a file extension."""
     extension = request.GET.get("download", "")
-    if extension in FILES:
+    if extension in EXTENSIONS:
         return report_file(extension, request, request.GET.get("year", ""))
     year = requested_year(request, request.GET.get("year", ""))
     report = yearly_report(year, request.user)
@@ -76,9 +76,4 @@ def report_file(extension: str, request: HttpRequest, year: int | str) -> HttpRe
         listings = report.listings()
         listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
         content = render_workbook(listings, report.caveat)
-    return download_response(content, report.title, extension)
-
-
-def download_response(content: bytes, title: str, extension: str) -> HttpResponse:
-    disposition = content_disposition_header(as_attachment=True, filename=f"{title}.{extension}")
-    return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})
+    return download_response(content, f"{report.title}.{extension}")

@@ -7,10 +7,10 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.base.requests.rate_limits import HOUR, client_ip, count_and_check_limit, is_limit_reached
 from cluster_portal.desk.permissions import is_coordinator
 from cluster_portal.identity.current import identity
-from cluster_portal.reports.desk.views import download_response
 from members.directory.catalogue.content import TITLE, render_catalogue
 from members.directory.query import DirectoryQuery
 
@@ -41,4 +41,4 @@ def catalogue_view(request: HttpRequest) -> HttpResponse:
     # Visitors of a fair share one network, so an answer of "busy" must not use up their allowance.
     if not is_staff:
         count_and_check_limit("catalogues", client_ip(request), HOURLY_CATALOGUES_PER_CLIENT, HOUR)
-    return download_response(content, f"{identity().name} – {TITLE}", "pdf")
+    return download_response(content, f"{identity().name} – {TITLE}.pdf")

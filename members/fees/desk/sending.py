@@ -275,4 +275,4 @@ def notice_pdf(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespo
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), pk=pk, fee__in=Fee.objects.all())
     payer = payer_of(notice.fee.member_id)
     language = payer.recipients[0].language if payer.recipients else payer.member.language
-    return pdf_response(request, notice, language)
+    return pdf_response(notice, language)

@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import StepRefused
@@ -114,8 +115,7 @@ def download_sample(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Serve the demo's sample statement."""
     if not has_sample():
         raise Http404
-    disposition = {"Content-Disposition": 'attachment; filename="pavyzdinis-israsas.xml"'}
-    return HttpResponse(sample_statement(), content_type="application/xml", headers=disposition)
+    return download_response(sample_statement(), "pavyzdinis-israsas.xml")
 
 
 def _handle_review_submission(fee_admin: DeskAdmin, request: HttpRequest, statement: Statement) -> HttpResponse:

@@ -1,10 +1,9 @@
 """The accountant's workbook: a year's fees, its payments and the members' balances, each on a sheet."""
 
 from collections.abc import Sequence
-from io import BytesIO
 
 from django.db.models import Q, Sum
-from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase
+from django.http import Http404, HttpRequest, HttpResponseBase
 from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -12,6 +11,7 @@ from django.utils.translation import gettext_noop, pgettext
 
 from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.money import ZERO
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.reports.workbooks import SheetRows, build_workbook
 from members.export_limit import EXPORTS
@@ -37,7 +37,7 @@ def download(fee_admin: DeskAdmin, request: HttpRequest, year: int) -> HttpRespo
         content = build_workbook(sheets, with_filters=True)
     fee_admin.log_change(request, fee_settings, DOWNLOADED)
     name = pgettext("file name", "fees")
-    return FileResponse(BytesIO(content), as_attachment=True, filename=f"{name}-{year}.xlsx")
+    return download_response(content, f"{name}-{year}.xlsx")
 
 
 def _fee_rows(year: int) -> SheetRows:

@@ -2,11 +2,10 @@
 
 from django.http import Http404, HttpRequest, HttpResponse
 from django.utils import timezone
-from django.utils.http import content_disposition_header
 from django.utils.translation import pgettext
 
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.reports.desk.views import FILES
 from cluster_portal.reports.workbooks import build_workbook
 from members.import_export.downloads import column_title
 from news.models import CallAnswer, Post
@@ -32,5 +31,4 @@ def download_answers(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> Ht
     if not (post.is_call or post.is_survey):
         raise Http404
     name = pgettext("file name", "answers") + f"-{post.slug}.xlsx"
-    disposition = {"Content-Disposition": content_disposition_header(as_attachment=True, filename=name)}
-    return HttpResponse(_answers_workbook(post), content_type=FILES["xlsx"], headers=disposition)
+    return download_response(_answers_workbook(post), name)

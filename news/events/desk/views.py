@@ -10,12 +10,11 @@ from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
 from django.utils import timezone
-from django.utils.http import content_disposition_header
 from django.utils.translation import gettext, gettext_noop, pgettext
 
+from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.reports.desk.views import FILES
 from news.desk.overview import post_overview
 from news.events import registering
 from news.events.desk import door, meeting, overview
@@ -54,9 +53,7 @@ def download_participants(post_admin: DeskAdmin, request: HttpRequest, pk: int, 
         content = sign_in_sheet_pdf(post)
     else:
         content = registrations_workbook(post)
-    name = f"{prefix}-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
-    disposition = content_disposition_header(as_attachment=True, filename=name)
-    return HttpResponse(content, content_type=FILES[kind], headers={"Content-Disposition": disposition})
+    return download_response(content, f"{prefix}-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}")
 
 
 def add_participant_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:

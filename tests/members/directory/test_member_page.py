@@ -193,7 +193,7 @@ def test_the_list_as_csv_can_be_imported_again(client, tmp_path):
     factories.member("Alfa", offers=["LED"], kind="other", summary_lt="=1+1").areas.set(Area.objects.all()[:2])
     factories.member("Beta")
     response = client.get("/nariai/export.csv?kind=other")
-    content = b"".join(response.streaming_content).decode()
+    content = response.content.decode()
     assert response["Content-Disposition"] == 'attachment; filename="nariai.csv"'
     [row] = csv.DictReader(io.StringIO(content.removeprefix("\ufeff")), delimiter=";")
     assert (row["name"], row["offers"], row["summary_lt"]) == ("Alfa", "LED", "'=1+1")

@@ -530,7 +530,7 @@ def test_tags_read_back_unchanged_whatever_marks_they_have(tmp_path, client, app
     member.refresh_from_db()
     kept = member.offers
     assert len(kept) == len(ODD_TAGS)
-    exported = b"".join(client.get("/nariai/export.csv").streaming_content)
+    exported = client.get("/nariai/export.csv").content
     assert load(tmp_path, exported)[0].endswith("\n0 added, 0 updated, 1 unchanged.\n")
     Representative.objects.create(member=member, user=applicant, role="owner")
     client.force_login(applicant)
