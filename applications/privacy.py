@@ -23,6 +23,7 @@ from applications.models.answers import ANSWERS, PERSONAL_FIELDS
 from applications.models.own_questions import blank_answers
 from applications.workflow.meetings import take_back_record
 from cluster_portal.base import erased
+from cluster_portal.base.saving import save_fields
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -65,9 +66,7 @@ def _erase_user_from_applications(user: User) -> None:
         application.attachments.all().delete()
         user.applications.filter(pk=application.pk).update(own_answers=blank_answers(application.own_answers))
         for revision in application.revisions.all():
-            revision.own_answers = blank_answers(revision.own_answers)
-            revision.files = []
-            revision.save(update_fields=["own_answers", "files"])
+            save_fields(revision, own_answers=blank_answers(revision.own_answers), files=[])
 
 
 @transaction.atomic

@@ -7,6 +7,7 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.utils import timezone
 
+from cluster_portal.base.saving import save_fields
 from members.models import User
 from news.mail import emails
 from news.mail.confirmations import registration_confirmations
@@ -41,9 +42,7 @@ def publish_old_news(posts: PostQuerySet, day: date) -> None:
     noon = datetime.combine(day, time(12), timezone.get_default_timezone())
     for post in publish(posts, at=min(noon, now), is_mailed=False):
         # A post of the last few days would otherwise still go to members or to an earlier event's waiting list.
-        post.mailed_at = now
-        post.to_members_by = None
-        post.save(update_fields=["mailed_at", "to_members_by"])
+        save_fields(post, mailed_at=now, to_members_by=None)
 
 
 def email_to_members(posts: Iterable[Post], by: User | None) -> None:
@@ -52,8 +51,7 @@ def email_to_members(posts: Iterable[Post], by: User | None) -> None:
     Pass None as `by` to remove the mark.
     """
     for post in posts:
-        post.to_members_by = by
-        post.save(update_fields=["to_members_by"])
+        save_fields(post, to_members_by=by)
 
 
 @transaction.atomic

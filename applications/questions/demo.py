@@ -11,7 +11,8 @@ from applications.questions.roll import voting_rights
 from applications.questions.rules import NamedRule
 from applications.questions.workflow import open_question
 from applications.workflow import balloting, voting
-from applications.workflow.transitions import allow_ballot_writes, save_fields
+from applications.workflow.transitions import allow_ballot_writes
+from cluster_portal.base.saving import save_fields
 from cluster_portal.mail.models import OutgoingMail
 from members.models import User
 

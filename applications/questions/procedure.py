@@ -21,9 +21,9 @@ from applications.questions.agenda import count_decisions, number_decisions
 from applications.questions.minutes import complete_content
 from applications.questions.minutes_text import word_content
 from applications.questions.roll import rights_of, voting_rights, voting_roles
-from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.permissions import keeps_rights
 from members.models import Member, User
 

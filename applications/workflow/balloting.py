@@ -22,13 +22,13 @@ from applications.workflow.transitions import (
     HistoryLine,
     record_action_time,
     require_non_blank_text,
-    save_fields,
     set_status,
     verb,
 )
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.restored import restored_copy
+from cluster_portal.base.saving import save_fields
 from members.models import Member, User
 
 STATUS_BY_OUTCOME = {

@@ -15,10 +15,11 @@ from applications.models import Application, Ballot, DecisionRule, Meeting, Meet
 from applications.workflow.balloting import why_cannot_decide
 from applications.workflow.joining import has_no_sent_rejection
 from applications.workflow.terms import cancel_terms
-from applications.workflow.transitions import Actor, HistoryLine, save_fields, validate_or_refuse, verb
+from applications.workflow.transitions import Actor, HistoryLine, validate_or_refuse, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.uploads.attachments import CheckedFile
 from members.models import User
 

@@ -16,7 +16,8 @@ from applications.models.minutes import MinutesData
 from applications.procedures import Procedure
 from applications.workflow.balloting import why_cannot_vote_further
 from applications.workflow.minutes import complete_content, word_content
-from applications.workflow.transitions import save_fields, set_status
+from applications.workflow.transitions import set_status
+from cluster_portal.base.saving import save_fields
 from members.models import Member, User
 from members.permissions import founder_user_votes_for, lock_and_check_is_voter, voter_waiting_period_end
 

@@ -16,7 +16,6 @@ from typing import Any, ClassVar, Concatenate, cast
 import pghistory
 from django.core.exceptions import ValidationError
 from django.db import connection, transaction
-from django.db.models import Model
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -24,6 +23,7 @@ from applications.exceptions import NotEntitled, Refused, WrongStatus
 from applications.models import Application, Question, Status, Subject
 from applications.procedures import procedure_of
 from cluster_portal.base.lazy_text import LazyText
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, User
 
@@ -235,12 +235,6 @@ def set_status(application: Application, status: Status, **values: Any) -> None:
     """Save the new status and the given field values, and refresh `updated_at`."""
     # `updated_at` only has to be among the saved fields. Its `auto_now` replaces the None.
     save_fields(application, status=status, updated_at=None, **values)
-
-
-def save_fields(record: Model, **values: Any) -> None:
-    for name, value in values.items():
-        setattr(record, name, value)
-    record.save(update_fields=[*values])
 
 
 def require_non_blank_text(text: str, message: str) -> str:

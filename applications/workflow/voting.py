@@ -22,11 +22,11 @@ from applications.workflow.transitions import (
     BALLOT_SUBJECTS,
     Actor,
     require_non_blank_text,
-    save_fields,
     validate_or_refuse,
     verb,
 )
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.saving import save_fields
 from members.models import Member, User
 
 

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.filters import OpenByDefaultFilter
 from cluster_portal.desk.models import Note, Snooze, Task
@@ -166,9 +167,7 @@ class TaskAdmin(AboutAdmin):
         if task.done_at:
             messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
         else:
-            task.done_at = timezone.now()
-            task.done_by_id = require_not_none(request.user.pk)
-            task.save(update_fields=["done_at", "done_by"])
+            save_fields(task, done_at=timezone.now(), done_by_id=require_not_none(request.user.pk))
             self.log_change(request, task, gettext_noop("A task was done."))
             messages.success(request, gettext("Done: %(task)s") % {"task": task})
         return redirect(record_page_url(task.record))

@@ -8,6 +8,7 @@ from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.bilingual import current_language
 from members.accounts.forms import LoginForm
 from members.models import Representative, User
@@ -19,8 +20,7 @@ APPLICANT = "applicant@example.org"
 def adopt_page_language(user: User) -> None:
     """Give a demo account the language of the page, for its desk and its emails. A real person chooses their own."""
     if user.is_demo:
-        user.language = current_language()
-        user.save(update_fields=["language"])
+        save_fields(user, language=current_language())
 
 
 @login_not_required

@@ -7,6 +7,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.saving import save_fields
 from members.contacts.forms import ListMeForm
 from members.contacts.listing import may_be_listed, preview_own_entry
 from members.models import User
@@ -38,7 +39,6 @@ def answer_opt_in_view(request: HttpRequest) -> HttpResponse:
         form.save()
         messages.success(request, _("Members now see you in the contacts. You can change this in “My details”."))
     elif answer == "no":
-        user.in_contacts = False
-        user.save(update_fields=["in_contacts"])
+        save_fields(user, in_contacts=False)
         messages.success(request, _("You are not shown in the contacts. You can change this in “My details”."))
     return redirect("for-members")

@@ -9,6 +9,7 @@ from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.saving import save_fields
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger, notices
 from members.fees.allocation import load_member_ledgers
@@ -151,8 +152,7 @@ def adjust_fees_on_leaving(member: Member, fees: Sequence[Fee], choice: str, lea
     amounts = {fee: amount_on_leaving(fee, choice, leaves_on) for fee in fees}
     changes = {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
     ending = _membership_endings(member.pk)[0]
-    ending.lowered_fees = {str(fee.pk): [str(fee.amount), str(amount)] for fee, amount in changes.items()}
-    ending.save(update_fields=["lowered_fees"])
+    save_fields(ending, lowered_fees={str(fee.pk): [str(fee.amount), str(amount)] for fee, amount in changes.items()})
     _change_amounts_and_notify(member, changes, by)
 
 
@@ -230,8 +230,7 @@ def restore_fees_cut_on_leaving(member: Member, by: User) -> None:
     """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
     ending = _membership_endings(member.pk)[0]
     _change_amounts_and_notify(member, amounts_to_restore(member, ending.day), by)
-    ending.lowered_fees = None
-    ending.save(update_fields=["lowered_fees"])
+    save_fields(ending, lowered_fees=None)
 
 
 def unmark_fee_as_dropped(fee: Fee) -> None:

@@ -7,6 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import acting_user_pk
+from cluster_portal.base.saving import save_fields
 from members.change_origin import was_made_at_desk
 from members.fees.permissions import sees_fees
 from members.models import Billing, BillingEvent, Member, Representative, User
@@ -89,8 +90,7 @@ def clear_leavers_billing_email(loss: AccessLoss) -> None:
         return
     billing = billing_details_of(loss.member)
     if _should_clear_billing_email(billing, loss):
-        billing.email = ""
-        billing.save(update_fields=["email"])
+        save_fields(billing, email="")
 
 
 def _should_clear_billing_email(billing: Billing, loss: AccessLoss) -> bool:

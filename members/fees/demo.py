@@ -13,6 +13,7 @@ from stdnum import iban
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.saving import save_fields
 from cluster_portal.identity.issuer import current_issuer
 from members.fees import ledger
 from members.fees.classes import EXAMPLE_ENTRY_FEE
@@ -126,8 +127,7 @@ def _create_this_years_fees(books: ExampleLedger, members: Mapping[str, Member])
     ledger.charge_fees([debt])
     for fee in (debt, yearly[IN_DEBT]):
         books.issue_notice(fee)
-        fee.reminded_at = _morning_of(books.days_ago(SAMPLE_DAYS + 1))
-        fee.save(update_fields=["reminded_at"])
+        save_fields(fee, reminded_at=_morning_of(books.days_ago(SAMPLE_DAYS + 1)))
 
     for slug in (DUE, ALSO_DUE):
         books.issue_notice(yearly[slug], books.days_ago(SAMPLE_DAYS + 2))

@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.saving import save_fields
 from cluster_portal.identity.issuer import current_issuer
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
@@ -58,6 +59,5 @@ def reissue_notice_if_outdated(fee_pk: int, by: User) -> PaymentNotice:
     if notice.pk is None:
         notice.issued_by = by
         notice.save()
-        notice.fee.due_on = notice.due_on
-        notice.fee.save(update_fields=["due_on"])
+        save_fields(notice.fee, due_on=notice.due_on)
     return notice

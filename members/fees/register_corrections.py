@@ -6,6 +6,7 @@ from django.db.models import Sum
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.base.saving import save_fields
 from members.fees import ledger
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
@@ -122,8 +123,7 @@ def merge_fees(kept: Member, other: Member) -> None:
     """
     for double in _find_duplicate_fees(kept, other):
         if double.is_owed_too:
-            double.gives_way.kind = Fee.Reason.DEBT
-            double.gives_way.save(update_fields=["kind"])
+            save_fields(double.gives_way, kind=Fee.Reason.DEBT)
         else:
             # The member is not told that nothing is left to pay, because it still owes the fee that stays.
             ledger.change_amount(double.gives_way, ZERO)

@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import count_subquery, lock_table
 from cluster_portal.base.generated_field import GeneratedField
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.bilingual import Bilingual, fields_current_language_first
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.country.lt.sorting import sort_key_field
@@ -236,10 +237,9 @@ class Tag(models.Model):
         it also covers the terms that it names.
         """
         lock_table(Member)
-        self.group = group
-        self.broader = [term.name_lt for term in broader if term != self]
-        self.is_placed_by_hand = True
-        self.save(update_fields=["group", "broader", "is_placed_by_hand"])
+        save_fields(
+            self, group=group, broader=[term.name_lt for term in broader if term != self], is_placed_by_hand=True
+        )
 
     @transaction.atomic
     def rename(self, name_lt: str, name_en: str) -> None:
@@ -250,9 +250,7 @@ class Tag(models.Model):
         # Wait for transactions that are saving a member: they may be adding the same names.
         lock_table(Member)
         old = Tag.objects.select_for_update().get(pk=self.pk).name_lt
-        self.name_lt = name_lt
-        self.name_en = name_en
-        self.save(update_fields=["name_lt", "name_en"])
+        save_fields(self, name_lt=name_lt, name_en=name_en)
         self.known_as(name_lt)
         if not TagName.objects.filter(key=normalised_name_expression(name_en)).exists():
             self.known_as(name_en)

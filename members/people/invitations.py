@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.requests.rate_limits import count_and_check_limit
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.cleaning import canonical_email_address, punycode_email_address
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
@@ -135,9 +136,7 @@ def revoke_invitation(invitation: Invitation, by: User) -> bool:
     if person and not invitation.IS_THE_RIGHT:
         return False
     if invitation.revoked_at is None:
-        invitation.revoked_by = by
-        invitation.revoked_at = timezone.now()
-        invitation.save(update_fields=["revoked_by", "revoked_at"])
+        save_fields(invitation, revoked_by=by, revoked_at=timezone.now())
         OutgoingMail.objects.filter(series=emails.invitation_outbox_key(invitation)).recall()
         if person:
             emails.email_roles_changed(invitation, [(person, [])], by)
@@ -269,9 +268,7 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
         cleaning_up_lost_roles(handed_over),
     ):
         invitation.take_in(person)
-    invitation.accepted_by = person
-    invitation.accepted_at = timezone.now()
-    invitation.save(update_fields=["accepted_by", "accepted_at"])
+    save_fields(invitation, accepted_by=person, accepted_at=timezone.now())
     if not keeps_rights(person):
         raise PermissionDenied
     emails.email_roles_changed(
@@ -328,8 +325,7 @@ def submit_access_request(request: AccessRequest) -> AccessRequest:
     same_organisation = Q(organisation=request.organisation)
     if waiting := earlier.filter(same_organisation, answered_at=None).first():
         if request.message:
-            waiting.message = request.message
-            waiting.save(update_fields=["message"])
+            save_fields(waiting, message=request.message)
         return waiting
     if earlier.filter(asked_at__gt=timezone.now() - timedelta(days=1)).count() >= DAILY_REQUESTS_PER_USER:
         raise ValidationError(

@@ -8,6 +8,7 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.requests.sessions import end_sessions
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.notes import visibility_filter
 from cluster_portal.desk.permissions import Account, DeskArea
@@ -131,8 +132,7 @@ class CloseAccount(AccountStep):
 
     def take(self, by: User) -> str:
         person = self.record
-        person.is_active = False
-        person.save(update_fields=["is_active"])
+        save_fields(person, is_active=False)
         # Reopening the account must bring back neither an intruder's session nor, unnoticed, the right to vote.
         end_sessions(person)
         clean_up_closed_account(person)
@@ -152,8 +152,7 @@ class ReopenAccount(AccountStep):
 
     def take(self, by: User) -> str:
         with alerting_on_self_granted_access(by):
-            self.record.is_active = True
-            self.record.save(update_fields=["is_active"])
+            save_fields(self.record, is_active=True)
         return gettext("The account was reopened.")
 
 

@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.desk.models import Snooze, Task
@@ -162,8 +163,7 @@ class HandOver(ColleagueStep):
             successor.save()
             EmailAddress.objects.create(user=successor, email=successor.email, primary=True)
         self.record.predecessors.filter(is_staff=False).update(successor=successor)
-        self.record.successor = successor
-        self.record.save(update_fields=["successor"])
+        save_fields(self.record, successor=successor)
         self.open_tasks().update(assignee=successor)
         _copy_snoozes(self.record, successor)
         emails.email_handover(successor, by)
@@ -213,9 +213,7 @@ class RemoveAccess(ColleagueStep):
     def take(self, by: User) -> str:
         """Take the person's rights away, pass their work to `by`, and tell them."""
         person = self.record
-        person.is_staff = False
-        person.is_superuser = False
-        person.save(update_fields=["is_staff", "is_superuser"])
+        save_fields(person, is_staff=False, is_superuser=False)
         person.predecessors.filter(is_staff=True).update(successor=person.successor_at_desk)
         # The invitations of those who have already left rested on this person's rights.
         person.predecessors.update(successor=by)

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_in_words, short_date
 from cluster_portal.base.money import euros
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.steps import Preview
 from members.fees.desk.base import FeeStep
 from members.models import Fee, User
@@ -73,8 +74,7 @@ class DeferFee(FeeStep):
     def take(self, by: User) -> str:
         """Save the day. A reminder that still waits in the outbox is recalled by the check of its facts."""
         fee = self.record
-        fee.deferred_until = self.cleaned_data["deferred_until"]
-        fee.save(update_fields=["deferred_until"])
+        save_fields(fee, deferred_until=self.cleaned_data["deferred_until"])
         if fee.deferred_until is None:
             return _("%(fee)s: the extra time is withdrawn.") % {"fee": fee}
         return _("%(fee)s: to be paid by %(day)s") % {"fee": fee, "day": day_in_words(fee.deferred_until)}

@@ -6,6 +6,7 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview
@@ -38,8 +39,7 @@ class NoteInvoice(FeeStep):
         )
 
     def take(self, by: User) -> str:
-        self.record.invoice_number = clean_line(self.cleaned_data["invoice_number"])
-        self.record.save(update_fields=["invoice_number"])
+        save_fields(self.record, invoice_number=clean_line(self.cleaned_data["invoice_number"]))
         return _("The number of the invoice is saved.")
 
     def back_url(self) -> str:

@@ -3,6 +3,7 @@
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
 from members.fees.collectable import sent_fees_and_debts
@@ -38,8 +39,7 @@ def return_missed_notices_to_desk(correction: AddressCorrection) -> list[str]:
         was_copy = notice.due_on < timezone.localdate(first.created_at)
         has_paid_since = fee.left < notice.to_pay
         if correction.was_mistyped and not (was_copy or has_paid_since):
-            fee.is_notice_cancelled = True
-            fee.save(update_fields=["is_notice_cancelled"])
+            save_fields(fee, is_notice_cancelled=True)
         else:
             add_task(member, SEND_AGAIN, {"member": member, "number": notice.number}, DeskArea.FEES, DeskArea.MEMBERS)
     return []

@@ -7,6 +7,7 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.counts import CountFormField
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.steps import Preview
 from members.models import User
 from news.events.desk import door
@@ -71,8 +72,7 @@ class EnterHeadCount(EventStep):
 
     def take(self, by: User) -> str:
         """Save the number, which the post's history records."""
-        self.record.head_count = self.cleaned_data["head_count"]
-        self.record.save(update_fields=["head_count"])
+        save_fields(self.record, head_count=self.cleaned_data["head_count"])
         if self.record.head_count is None:
             return gettext("Only those who are marked as present are counted.")
         return gettext("The head count has been saved.")

@@ -7,6 +7,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview
 from members.models import User
@@ -70,6 +71,5 @@ class EnterReplies(RepliesForm, RegistrationStep):
 
     def take(self, by: User) -> str:
         row = self.selected_registration(self.rows)
-        row.replies = self.replies()
-        row.save(update_fields=["replies"])
+        save_fields(row, replies=self.replies())
         return gettext("The answers have been saved: %(name)s.") % {"name": row}

@@ -7,6 +7,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.models import OutgoingMail
@@ -127,9 +128,7 @@ class ReturnProposal(Step[Proposal]):
 
     def take(self, by: User) -> str:
         proposal = self.record
-        proposal.note = self.cleaned_data["note"]
-        proposal.returned_at = timezone.now()
-        proposal.save(update_fields=["note", "returned_at"])
+        save_fields(proposal, note=self.cleaned_data["note"], returned_at=timezone.now())
         # An unsent reminder to the staff is no longer true.
         OutgoingMail.objects.filter(topic=proposal.topic).recall()
         if accepting.author_has_access(proposal):
