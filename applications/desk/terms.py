@@ -24,7 +24,7 @@ from cluster_portal.base.uploads.fields import check_uploads
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from members.models import User
 
 
@@ -59,6 +59,10 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
     title = _("After approval")
     button = _("Save")
     log_message = gettext_noop("The terms of admission were changed")
+    will_do = [
+        _("If you tick anything, your next step after an approval is to tell the applicant what remains."),
+        _("“How to join” shows it with your words, but without the files."),
+    ]
 
     class Meta:
         model = AdmissionTerms
@@ -82,14 +86,6 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
         if self.cleaned_data["asks_fee"] and not settings_with_entry_fee().exists():
             raise forms.ValidationError(gettext("First enter the entry fee and the account under Settings → Fees."))
         return self.cleaned_data["asks_fee"]
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("If you tick anything, your next step after an approval is to tell the applicant what remains."),
-                _("“How to join” shows it with your words, but without the files."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         self.save()

@@ -79,6 +79,10 @@ class LinkToApplication(Step[Prospect]):
     button = _("Save")
     initial_from_query = ("application",)
     log_message = gettext_noop("Changed")
+    will_do = [
+        _("The application’s page at the desk shows the prospect’s notes and open tasks."),
+        _("On admission they move to the member’s page, where staff with the area “Members” read them."),
+    ]
 
     application = ApplicationChoiceField(
         Application.objects.none(), label=_("Application"), required=False, empty_label=_("No application")
@@ -96,14 +100,6 @@ class LinkToApplication(Step[Prospect]):
 
     def state(self) -> str:
         return str(self.record.application_id)
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("The application’s page at the desk shows the prospect’s notes and open tasks."),
-                _("On admission they move to the member’s page, where staff with the area “Members” read them."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         chosen = self.cleaned_data["application"]

@@ -51,12 +51,15 @@ class Preview:
 class Step[RecordT: Model](OptimisticLockForm):
     """The base form for an action on one record. A step without fields is a plain confirmation.
 
-    Subclasses set `title` and implement `preview` and `take`. Displaying the page must not write or lock anything.
+    Subclasses set `title`, implement `take`, and either set `will_do` or override `preview`. Displaying the page must
+    not write or lock anything.
     """
 
     title: LazyText
     # The label of the submit button. The title is used if this is empty.
     button: ClassVar[LazyText] = ""
+    # What the step will do, if that is the same for every record. Otherwise override `preview`.
+    will_do: ClassVar[Sequence[LazyText]]
     # The success message, for subclasses whose `take` returns a fixed one.
     done: ClassVar[LazyText]
     stale = _("This page was out of date, so nothing was done. Check it and try again.")
@@ -120,11 +123,8 @@ class Step[RecordT: Model](OptimisticLockForm):
         return ""
 
     def preview(self) -> Preview:
-        """Describe the action's effects for its confirmation page. Subclasses must implement this.
-
-        It is called only if nothing blocks the action.
-        """
-        raise NotImplementedError
+        """Describe the action's effects for its confirmation page. It is called only if nothing blocks the action."""
+        return Preview(self.will_do)
 
     def take(self, by: User) -> LazyText:
         """Perform the form's action as the user `by`, and return the message to show. Subclasses must implement this.

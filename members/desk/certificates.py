@@ -56,6 +56,10 @@ class IssueCertificate(Step[Member]):
 class RevokeCertificate(Step[Member]):
     title = _("Revoke the certificate")
     is_final = True
+    will_do = [
+        _("The page to which the certificate’s code leads says that it is not valid."),
+        _("This cannot be undone; a new certificate can be issued."),
+    ]
 
     def __init__(self, *args: Any, certificate: Certificate) -> None:
         self.certificate = certificate
@@ -69,14 +73,6 @@ class RevokeCertificate(Step[Member]):
         if self.certificate.revoked_at and not self.is_valid():
             return [gettext("The certificate was revoked already.")]
         return []
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                gettext("The page to which the certificate’s code leads says that it is not valid."),
-                gettext("This cannot be undone; a new certificate can be issued."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         if not revoke_certificate(self.certificate, by):

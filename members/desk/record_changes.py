@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field, snapshot_field_values
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.required import require_not_none
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from members.desk.renaming import append_old_name_search_link, set_slug_from_name, validate_name_unique
 from members.models import Member, RecordChange, User
 from members.people import emails
@@ -22,6 +22,11 @@ class DecideRecordChange(Step):
     title = _("A change that the member asks for")
     stale = _("The member’s representatives have meanwhile changed what they ask for. Look at it again.")
     template = "admin/members/member/record_change.html"
+    will_do = [
+        _("If you accept it, the record and the public page change at once."),
+        _("If the name changes, so does the address of the page; the old address will always lead there."),
+        _("The member’s representatives get an email with your answer."),
+    ]
 
     answer = forms.CharField(
         label=_("Reply to its representatives"), required=False, max_length=500, help_text=_("Needed where you refuse.")
@@ -67,15 +72,6 @@ class DecideRecordChange(Step):
         if self.change and self.accepts and not self.errors:
             self.changed_member = _member_copy_with_change_applied(self.change)
         return cleaned
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("If you accept it, the record and the public page change at once."),
-                _("If the name changes, so does the address of the page; the old address will always lead there."),
-                _("The member’s representatives get an email with your answer."),
-            ]
-        )
 
     def take(self, by: User) -> LazyText:
         """Accept or refuse the requested change to the member's data, and return the success message.

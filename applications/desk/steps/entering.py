@@ -150,6 +150,11 @@ class CorrectLetter(ApplicationStep, LetterForm):
     verb = joining.correct
     title = _("Correct the entry")
     button = _("Save")
+    will_do = [
+        _("The applicant gets no email, and finds the corrected copy on the application’s page."),
+        _("Admission publishes the address, the summary and the offers, so tell the applicant if you add any."),
+        _("To correct the email address or the name of the account, go back and press the person’s name."),
+    ]
 
     removed = RemovedFilesField(label=_("Remove files"))
 
@@ -163,15 +168,6 @@ class CorrectLetter(ApplicationStep, LetterForm):
         self.fields["document"].required = False
         self.fields["document"].label = _("Attach other files")
         cast(RemovedFilesField, self.fields["removed"]).choices = record.extra_files.values_list("pk", "name")
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("The applicant gets no email, and finds the corrected copy on the application’s page."),
-                _("Admission publishes the address, the summary and the offers, so tell the applicant if you add any."),
-                _("To correct the email address or the name of the account, go back and press the person’s name."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         corrected = joining.correct(self.record, by, **self.cleaned_data)

@@ -127,6 +127,7 @@ class RemoveRecordedFiles(Step[Application]):
     title = _("Remove files")
     log_message = gettext_noop("Files that were attached by mistake were removed")
     is_final = True
+    will_do = [_("The files that you tick are deleted from the application. Nobody gets an email.")]
 
     removed = RemovedFilesField(label=_("Files that you attached with an answer"))
 
@@ -145,9 +146,6 @@ class RemoveRecordedFiles(Step[Application]):
         if not files:
             raise forms.ValidationError(gettext("Choose a file."))
         return files
-
-    def preview(self) -> Preview:
-        return Preview([_("The files that you tick are deleted from the application. Nobody gets an email.")])
 
     def take(self, by: User) -> str:
         for file in self.cleaned_data["removed"]:

@@ -131,6 +131,11 @@ class RemovePaperVote(PaperVoteStep):
 
     verb = workflow.remove_paper_vote
     title = _("Remove a paper vote")
+    will_do = [
+        _("Remove only a vote that was recorded by mistake. The minutes will give that as the reason."),
+        _("The vote no longer counts, but stays in the history."),
+        _("The member is told, if email reaches it."),
+    ]
 
     def list_offered_stands(self) -> list[Stand]:
         """Offer the members whose paper vote counts."""
@@ -140,15 +145,6 @@ class RemovePaperVote(PaperVoteStep):
         if self.record.is_open and not self.stands:
             return [gettext("There is no paper vote that can be removed.")]
         return super().obstacles()
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                gettext("Remove only a vote that was recorded by mistake. The minutes will give that as the reason."),
-                gettext("The vote no longer counts, but stays in the history."),
-                gettext("The member is told, if email reaches it."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         member = self.cleaned_data["member"]

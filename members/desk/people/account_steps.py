@@ -142,13 +142,11 @@ class CloseAccount(AccountStep):
 
 class ReopenAccount(AccountStep):
     title = _("Reopen the account")
+    will_do = [_("The person can log in again, with the roles and rights that the account still has.")]
 
     @classmethod
     def obstacle(cls, record: User) -> str:
         return gettext("Nothing was changed: this is already set.") if record.is_active else ""
-
-    def preview(self) -> Preview:
-        return Preview([gettext("The person can log in again, with the roles and rights that the account still has.")])
 
     def take(self, by: User) -> str:
         with alerting_on_self_granted_access(by):
@@ -221,15 +219,11 @@ class GrantSuperuser(ChangeSuperuserStatus):
 
     title = _("Make an administrator of the portal")
     log_message = gettext_noop("Made an administrator of the portal.")
+    will_do = [
+        _("The person may do everything at this desk, as you may: also give and take the right to it."),
+        _("The person may reset others’ two-factor authentication and set the portal up."),
+    ]
     new_status = True
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                gettext("The person may do everything at this desk, as you may: also give and take the right to it."),
-                gettext("The person may reset others’ two-factor authentication and set the portal up."),
-            ]
-        )
 
 
 class RevokeSuperuser(ChangeSuperuserStatus):
@@ -237,7 +231,5 @@ class RevokeSuperuser(ChangeSuperuserStatus):
 
     title = _("Take away the administrator’s rights")
     log_message = gettext_noop("No longer an administrator of the portal.")
+    will_do = [_("The person still works at this desk; that right ends under Settings, Colleagues.")]
     new_status = False
-
-    def preview(self) -> Preview:
-        return Preview([gettext("The person still works at this desk; that right ends under Settings, Colleagues.")])

@@ -4,7 +4,7 @@ from django.urls import reverse
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from cluster_portal.identity.models import Identity
 from members.models import User
 from members.vocabulary.loading import load_vocabulary, remove_vocabulary, vocabulary_in_use
@@ -25,15 +25,11 @@ class VocabularyStep(Step[Identity]):
 class LoadVocabulary(VocabularyStep):
     title = _("Use the vocabulary of manufacturing")
     log_message = gettext_noop("The vocabulary of manufacturing was loaded.")
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("The portal learns the terms of work with metal, plastics, wood and electronics."),
-                _("An English search then finds Lithuanian offers. If the terms fit most offers, members are grouped."),
-                _("No member’s wording changes. You can remove the vocabulary again."),
-            ]
-        )
+    will_do = [
+        _("The portal learns the terms of work with metal, plastics, wood and electronics."),
+        _("An English search then finds Lithuanian offers. If the terms fit most offers, members are grouped."),
+        _("No member’s wording changes. You can remove the vocabulary again."),
+    ]
 
     def take(self, by: User) -> str:
         load_vocabulary()
@@ -43,14 +39,10 @@ class LoadVocabulary(VocabularyStep):
 class RemoveVocabulary(VocabularyStep):
     title = _("Stop using the vocabulary")
     log_message = gettext_noop("The vocabulary of manufacturing was removed.")
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("Unused terms are removed, offers leave its groups, and the search no longer knows broader terms."),
-                _("The members’ offers and needs stay with their English names, and so do the terms that you edited."),
-            ]
-        )
+    will_do = [
+        _("Unused terms are removed, offers leave its groups, and the search no longer knows broader terms."),
+        _("The members’ offers and needs stay with their English names, and so do the terms that you edited."),
+    ]
 
     def take(self, by: User) -> str:
         remove_vocabulary()

@@ -179,6 +179,7 @@ class AddFee(YearStep):
     title = gettext_lazy("Add a fee or a debt")
     button = gettext_lazy("Add")
     template = "admin/members/fee/add.html"
+    will_do = [gettext_lazy("Saving sends nothing. You send the payment notices afterwards.")]
     initial_from_query = ("member", "kind", "year")
 
     prompts = {
@@ -225,9 +226,6 @@ class AddFee(YearStep):
                 )
             )
         return cleaned
-
-    def preview(self) -> Preview:
-        return Preview([_("Saving sends nothing. You send the payment notices afterwards.")])
 
     def take(self, by: User) -> str:
         fee = Fee(**self.cleaned_data)

@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from members.fees.ledger import lock_ledger
 from members.models import DismissedEntry, FeeSettings, UnansweredEntry, User
 
@@ -19,6 +19,10 @@ class DismissQuestion(Step[FeeSettings]):
 
     title = gettext_lazy("Dismiss the question")
     log_message = DISMISSED
+    will_do = [
+        gettext_lazy("No money is recorded. Do this only if the entry is not a fee, or is already recorded."),
+        gettext_lazy("If a statement shows the entry again, you are asked again."),
+    ]
 
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
@@ -36,14 +40,6 @@ class DismissQuestion(Step[FeeSettings]):
         self.entry = entry
         self.rows = UnansweredEntry.objects.filter(key=entry.key)
         super().__init__(data, record=record)
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("No money is recorded. Do this only if the entry is not a fee, or is already recorded."),
-                _("If a statement shows the entry again, you are asked again."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         """Remember the entry's key, and forget the question."""

@@ -9,7 +9,6 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.desk.steps import Preview
 from members.fees.desk.base import FeeStep
 from members.models import Fee, User
 
@@ -19,6 +18,10 @@ class NoteInvoice(FeeStep):
 
     title = gettext_lazy("The accountant’s invoice")
     button = gettext_lazy("Save")
+    will_do = [
+        gettext_lazy("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
+        gettext_lazy("The number appears in the workbook, and helps to recognise the payment in a bank statement."),
+    ]
 
     invoice_number = forms.CharField(label=gettext_lazy("Number of the invoice"), max_length=40, required=False)
 
@@ -29,14 +32,6 @@ class NoteInvoice(FeeStep):
     def state(self) -> str:
         """Return the stored invoice number, by which an outdated page is detected."""
         return self.record.invoice_number
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
-                _("The number appears in the workbook, and helps to recognise the payment in a bank statement."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         save_fields(self.record, invoice_number=clean_line(self.cleaned_data["invoice_number"]))

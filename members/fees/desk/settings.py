@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from members.fees.applicants import find_paying_applicants
 from members.fees.collectable import fees_with_old_account
 from members.fees.desk.settings_form import FeeSettingsForm
@@ -49,6 +49,10 @@ class SwitchFeesOff(Step[FeeSettings]):
 
     title = gettext_lazy("Switch fees off")
     is_final = True
+    will_do = [
+        gettext_lazy("The account, the amounts and the members’ billing details are removed."),
+        gettext_lazy("Fees disappear from the desk and from the public pages. You can set them again in the settings."),
+    ]
 
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -68,14 +72,6 @@ class SwitchFeesOff(Step[FeeSettings]):
         if find_paying_applicants():
             return _("An applicant has been asked for the entry fee, and its application is still open.")
         return ""
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("The account, the amounts and the members’ billing details are removed."),
-                _("Fees disappear from the desk and from the public pages. You can set them again in the settings."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         Billing.objects.all().delete()

@@ -146,15 +146,11 @@ class WithdrawTotals(TotalsStep):
     """The step that withdraws a year's totals. Nothing stands in its way, not even a page that is out of date."""
 
     title = gettext_lazy("Withdraw the totals")
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                _("Neither the home page nor the yearly report will show these totals. The answers stay."),
-                _("Reports that have been downloaded or printed do not change."),
-                _("Publishing different totals will still need four changed answers, or a mistake to correct."),
-            ]
-        )
+    will_do = [
+        gettext_lazy("Neither the home page nor the yearly report will show these totals. The answers stay."),
+        gettext_lazy("Reports that have been downloaded or printed do not change."),
+        gettext_lazy("Publishing different totals will still need four changed answers, or a mistake to correct."),
+    ]
 
     def take(self, by: User) -> str:
         withdraw_totals(self.year)

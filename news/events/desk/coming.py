@@ -9,7 +9,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Step
 from members.models import Member, User
 from news.calls.answers import save_answer
 from news.events.declining import absent_members, asks_who_is_coming
@@ -101,12 +101,8 @@ class RecordRefusal(RefusalStep):
     title = _("Record that a member cannot come")
     button = _("Save")
     log_message = gettext_noop("A refusal was recorded.")
+    will_do = [_("The member is not invited again, and its representatives can still register. Nobody is emailed.")]
     is_for_declined = False
-
-    def preview(self) -> Preview:
-        return Preview(
-            [_("The member is not invited again, and its representatives can still register. Nobody is emailed.")]
-        )
 
     def take(self, by: User) -> str:
         save_answer(self.record, self.cleaned_data["member"], "")
@@ -116,10 +112,8 @@ class RecordRefusal(RefusalStep):
 class RemoveRefusal(RefusalStep):
     title = _("Remove a refusal")
     log_message = gettext_noop("A refusal was removed.")
+    will_do = [_("The member counts as one that has not answered. Nobody is emailed.")]
     is_for_declined = True
-
-    def preview(self) -> Preview:
-        return Preview([_("The member counts as one that has not answered. Nobody is emailed.")])
 
     def take(self, by: User) -> str:
         self.record.answers.filter(member=self.cleaned_data["member"]).delete()

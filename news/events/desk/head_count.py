@@ -8,7 +8,6 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.saving import save_fields
-from cluster_portal.desk.steps import Preview
 from members.models import User
 from news.events.desk import door
 from news.events.desk.steps import EventStep
@@ -23,6 +22,10 @@ class EnterHeadCount(EventStep):
     title = _("Enter the head count")
     log_message = gettext_noop("The head count was changed.")
     button = _("Save")
+    will_do = [
+        _("The yearly report counts this many participants. Nobody is emailed."),
+        _("A member counts as having come only if somebody from it is marked as present."),
+    ]
 
     head_count = CountFormField(
         label=_("How many people came in all?"),
@@ -61,14 +64,6 @@ class EnterHeadCount(EventStep):
             message = gettext("Marked as present: %(count)d. Enter at least that many.")
             raise forms.ValidationError(message % {"count": present})
         return count
-
-    def preview(self) -> Preview:
-        return Preview(
-            [
-                gettext("The yearly report counts this many participants. Nobody is emailed."),
-                gettext("A member counts as having come only if somebody from it is marked as present."),
-            ]
-        )
 
     def take(self, by: User) -> str:
         """Save the number, which the post's history records."""

@@ -66,15 +66,13 @@ class EnterAnswer(RepliesForm, Step[Post]):
 class CloseSurvey(Step[Post]):
     title = _("Close the survey")
     log_message = gettext_noop("The survey is closed.")
+    will_do = [_("Members can no longer answer. The answers stay, and unsent invitations are cancelled.")]
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
         if record.is_hidden or not record.is_open_survey:
             return gettext("This post is not an open survey.")
         return ""
-
-    def preview(self) -> Preview:
-        return Preview([_("Members can no longer answer. The answers stay, and unsent invitations are cancelled.")])
 
     def take(self, by: User) -> str:
         close_call(self.record)
@@ -86,6 +84,7 @@ class CopySurvey(Step[Post]):
 
     title = _("Copy for next year")
     log_message = gettext_noop("The survey was copied.")
+    will_do = [_("The copy is a draft with the same texts, files and questions, and without answers.")]
 
     copy: Post
 
@@ -94,9 +93,6 @@ class CopySurvey(Step[Post]):
         if not record.is_survey:
             return gettext("Only a survey can be copied.")
         return ""
-
-    def preview(self) -> Preview:
-        return Preview([_("The copy is a draft with the same texts, files and questions, and without answers.")])
 
     def take(self, by: User) -> str:
         """Save the copy, unless its draft exists already, as it does after a second press."""
