@@ -183,7 +183,6 @@ def early_closing_message(ballot: Ballot) -> str:
     Actor.COORDINATOR,
     subjects=BALLOT_SUBJECTS,
     sources=(Status.VOTING,),
-    targets=(Status.VOTING,),
     history_line=HistoryLine(gettext_lazy("Those who have not voted were reminded"), of_ballot=True),
     scheduled=True,
     obstacle=why_cannot_remind,
@@ -205,7 +204,7 @@ def remind_voters(subject: Subject, by: User | None) -> Subject:
     return subject
 
 
-@verb(Actor.CLOCK, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
+@verb(Actor.CLOCK, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,))
 def call_new_voters(subject: Subject, by: None) -> Subject:
     """Email a request to vote to the voters who gained their right to vote during the ballot.
 
@@ -274,7 +273,6 @@ def extend_voting(subject: Subject, by: User, days: int, reason: str) -> Subject
     Actor.CLOCK,
     subjects=BALLOT_SUBJECTS,
     sources=(Status.VOTING,),
-    targets=(Status.VOTING,),
     history_line=HistoryLine(
         gettext_lazy("Voting extended"),
         text="reason",

@@ -174,7 +174,7 @@ def verb[S: Subject, By: User | None, **P, R](
     actor: Actor,
     *,
     sources: tuple[Status, ...],
-    targets: tuple[Status, ...],
+    targets: tuple[Status, ...] = (),
     subjects: tuple[type[Subject], ...] = (Application,),
     history_line: HistoryLine | None = None,
     scheduled: bool = False,
@@ -184,10 +184,10 @@ def verb[S: Subject, By: User | None, **P, R](
     """Return a decorator that turns a function into a workflow action on an application, called a verb.
 
     Each call then locks the application and checks that the user has the role `actor`. The action may start in the
-    statuses `sources` and must end in one of `targets`. `history_line` is its wording in the history. With `scheduled`,
-    a Celery task may also run a coordinator's action, without a user. `holds` is a further condition that the
-    application must meet. `obstacle` returns a message if something else prevents the action now, and the admin then
-    hides its button. `subjects` has the models on which the verb acts.
+    statuses `sources`. It must end in one of `targets`, which by default are the same. `history_line` is its wording in
+    the history. With `scheduled`, a Celery task may also run a coordinator's action, without a user. `holds` is a
+    further condition that the application must meet. `obstacle` returns a message if something else prevents the action
+    now, and the admin then hides its button. `subjects` has the models on which the verb acts.
     """
 
     def declare(act: Callable[Concatenate[S, By, P], R]) -> Verb[S, By, P, R]:
@@ -195,7 +195,7 @@ def verb[S: Subject, By: User | None, **P, R](
             act=act,
             actor=actor,
             sources=sources,
-            targets=targets,
+            targets=targets or sources,
             subjects=subjects,
             history_line=history_line,
             scheduled=scheduled,

@@ -196,13 +196,7 @@ def why_cannot_record_votes(subject: Subject) -> str:
     return ""
 
 
-@verb(
-    Actor.COORDINATOR,
-    subjects=BALLOT_SUBJECTS,
-    sources=(Status.VOTING,),
-    targets=(Status.VOTING,),
-    obstacle=why_cannot_record_votes,
-)
+@verb(Actor.COORDINATOR, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), obstacle=why_cannot_record_votes)
 def record_votes(
     subject: Subject,
     by: User,
@@ -269,7 +263,7 @@ def record_votes(
     return new_votes
 
 
-@verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
+@verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,))
 def object_to_vote(
     subject: Subject, by: User, objection: str, *, link: VoteLink | None = None, member: Member | None = None
 ) -> Vote:
