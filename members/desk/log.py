@@ -5,6 +5,7 @@ revision, and returns a sentence and a list of changed fields.
 """
 
 from collections.abc import Callable
+from operator import attrgetter, methodcaller
 from typing import Any
 
 from django.db.models import Model, Q
@@ -150,30 +151,30 @@ def invitation_and_request_trails(
     """
     about = {organisation: "organisation"}
 
-    def invitation_text(message: LazyText) -> Describer:
-        return _make_message_describer(message, who=str, role=lambda invitation: invitation.get_role_display())
+    def invitation_trail(action: str, message: LazyText) -> Trail:
+        describe = _make_message_describer(message, who=str, role=methodcaller("get_role_display"))
+        return _define_action_trail(action, invitations, about, describe)
 
     def request_text(message: LazyText) -> Describer:
-        return _make_message_describer(
-            message, who=lambda request: request.person, role=lambda request: request.get_role_display()
-        )
+        return _make_message_describer(message, who=attrgetter("person"), role=methodcaller("get_role_display"))
+
+    def answer_trail(message: LazyText, only: Q) -> Trail:
+        return _define_action_trail("answered", requests, about, request_text(message), only)
 
     return [
-        _define_action_trail("invited", invitations, about, invitation_text(_("Invited: %(who)s (%(role)s)"))),
-        _define_action_trail(
-            "accepted", invitations, about, invitation_text(_("Invitation accepted: %(who)s (%(role)s)"))
-        ),
-        _define_action_trail(
-            "revoked", invitations, about, invitation_text(_("Invitation revoked: %(who)s (%(role)s)"))
-        ),
+        invitation_trail("invited", _("Invited: %(who)s (%(role)s)")),
+        invitation_trail("accepted", _("Invitation accepted: %(who)s (%(role)s)")),
+        invitation_trail("revoked", _("Invitation revoked: %(who)s (%(role)s)")),
         Trail(requests, about, request_text(_("Access asked for by %(who)s")), at="asked_at", by="person"),
-        _define_action_trail(
-            "answered", requests, about, request_text(_("Access given to %(who)s (%(role)s)")), only=~Q(role="")
-        ),
-        _define_action_trail(
-            "answered", requests, about, request_text(_("Access declined to %(who)s")), only=Q(role="")
-        ),
+        answer_trail(_("Access given to %(who)s (%(role)s)"), ~Q(role="")),
+        answer_trail(_("Access declined to %(who)s"), Q(role="")),
     ]
+
+
+def _trail_about_member(
+    action: str, table: type[Model], message: LazyText, only: Q | None = None, **placeholders: Callable[..., object]
+) -> Trail:
+    return _define_action_trail(action, table, ABOUT_MEMBER, _make_message_describer(message, **placeholders), only)
 
 
 ABOUT_MEMBER: dict[type[Model], str] = {Member: "member"}
@@ -182,56 +183,21 @@ TRAILS = [
     Trail(MemberAreaEvent, {Member: "member", Area: "area"}, describe_area_change),
     Trail(MemberPhotoEvent, ABOUT_MEMBER, describe_photo_change),
     Trail(MembershipStep, ABOUT_MEMBER, describe_membership_step, at="made_at", by="by"),
-    _define_action_trail(
-        action="asked",
-        table=RecordChange,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("Its representatives ask to change: %(fields)s"), fields=str),
+    _trail_about_member("asked", RecordChange, _("Its representatives ask to change: %(fields)s"), fields=str),
+    _define_action_trail("decided", RecordChange, ABOUT_MEMBER, describe_decided_change),
+    _trail_about_member("asked", Departure, _("Announced that it leaves: %(about)s"), Q(is_by_letter=False), about=str),
+    _trail_about_member(
+        "confirmed",
+        Departure,
+        _("Confirmed that it leaves from %(day)s: %(reason)s"),
+        day=lambda departure: short_date(departure.confirmed_day),
+        reason=lambda departure: departure.confirmed_reason,
     ),
-    _define_action_trail(action="decided", table=RecordChange, about=ABOUT_MEMBER, describe=describe_decided_change),
-    _define_action_trail(
-        action="asked",
-        table=Departure,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("Announced that it leaves: %(about)s"), about=str),
-        only=Q(is_by_letter=False),
-    ),
-    _define_action_trail(
-        action="confirmed",
-        table=Departure,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(
-            _("Confirmed that it leaves from %(day)s: %(reason)s"),
-            day=lambda departure: short_date(departure.confirmed_day),
-            reason=lambda departure: departure.confirmed_reason,
-        ),
-    ),
-    _define_action_trail(
-        action="decided",
-        table=Departure,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("It stays: the notice was withdrawn.")),
-        only=Q(outcome="taken-back"),
-    ),
-    _define_action_trail(
-        action="confirmed",
-        table=YearlyConfirmation,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("The data were confirmed for the year.")),
-    ),
+    _trail_about_member("decided", Departure, _("It stays: the notice was withdrawn."), Q(outcome="taken-back")),
+    _trail_about_member("confirmed", YearlyConfirmation, _("The data were confirmed for the year.")),
     Trail(RepresentativeEvent, {Member: "member", User: "user"}, describe_role_change),
-    _define_action_trail(
-        action="issued",
-        table=Certificate,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("Certificate no. %(number)s is issued."), number=str),
-    ),
-    _define_action_trail(
-        action="revoked",
-        table=Certificate,
-        about=ABOUT_MEMBER,
-        describe=_make_message_describer(_("Certificate no. %(number)s is revoked."), number=str),
-    ),
+    _trail_about_member("issued", Certificate, _("Certificate no. %(number)s is issued."), number=str),
+    _trail_about_member("revoked", Certificate, _("Certificate no. %(number)s is revoked."), number=str),
     Trail(Transfer, {Transfer: "pk"}, _describe_import_or_download, at="at", by="person", has_page=False),
     history_table_trail(User, words=_describe_rights_change),
     Trail(LogIn, {User: "user"}, describe_log_in, at="at", by="user", only=Q(user__desk_areas__len__gt=0)),

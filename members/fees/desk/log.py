@@ -13,9 +13,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
 from cluster_portal.desk.log.lines import REMOVED, LogLine
-from cluster_portal.desk.log.reading import lines_about
 from cluster_portal.desk.log.trails import Trail, Words, describe_history_row
-from cluster_portal.desk.timeline import Entry
+from cluster_portal.desk.timeline import Entry, logged_entries
 from members.models import (
     BillingEvent,
     Fee,
@@ -163,11 +162,7 @@ TRAILS = [
 
 
 def fee_timeline_entries(fee: Fee) -> list[Entry]:
-    entries = []
-    for line in lines_about(fee):
-        what, *details = line.sentences or [_("Details changed")]
-        entries.append(Entry(line.at, "euro", what, who=_author(line), details=details, changes=line.changes))
-    return entries
+    return [replace(entry, icon="euro") for entry in logged_entries(fee)]
 
 
 def member_timeline_entries(lines: list[LogLine]) -> list[Entry]:
