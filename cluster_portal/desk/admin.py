@@ -464,8 +464,11 @@ class DeskAdmin(admin.ModelAdmin):
 
     def page(self, route: str, view: Callable[..., HttpResponseBase], name: str) -> URLPattern:
         """Return the URL pattern "<app>_<model>_<name>" for `get_urls`. Only this admin's staff may open the view."""
-        full_name = f"{self.opts.app_label}_{self.opts.model_name}_{name}"
-        return path(route, self.admin_site.admin_view(view, part_of=self), name=full_name)
+        return self.route(route, view, f"{self.opts.app_label}_{self.opts.model_name}_{name}")
+
+    def route(self, route: str, view: Callable[..., HttpResponseBase], name: str) -> URLPattern:
+        """Return a URL pattern with exactly this name. Only this admin's staff may open the view."""
+        return path(route, self.admin_site.admin_view(view, part_of=self), name=name)
 
     def get_or_404(self, request: HttpRequest, pk: int | str) -> Any:
         """Return the record with this primary key if the user may see it. Its type is the admin's model."""

@@ -5,7 +5,7 @@ from functools import partial
 from django.conf import settings
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
-from django.urls import URLPattern, path, reverse
+from django.urls import URLPattern, reverse
 from django.utils import translation
 
 from cluster_portal.desk.admin import desk_admin_for
@@ -16,8 +16,7 @@ from members.vocabulary.english import untranslated_tags
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    view = site.admin_view(partial(catalogue_page, site), part_of=desk_admin_for(Member))
-    return [path("reports/catalogue/", view, name="report-catalogue")]
+    return [desk_admin_for(Member).route("reports/catalogue/", partial(catalogue_page, site), "report-catalogue")]
 
 
 def catalogue_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:

@@ -5,7 +5,7 @@ from typing import Any
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
-from django.urls import URLPattern, path, reverse
+from django.urls import URLPattern, reverse
 from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -89,10 +89,9 @@ class CertificateSteps(DeskAdmin):
     """A base class of `MemberAdmin` that adds the views for issuing and revoking certificates."""
 
     def get_urls(self) -> list[URLPattern]:
-        wrap = self.admin_site.admin_view
         return [
-            path("<int:pk>/certificate/", wrap(self.issue_view), name="members_certificate_issue"),
-            path("certificate/<int:pk>/revoke/", wrap(self.revoke_view), name="members_certificate_revoke"),
+            self.route("<int:pk>/certificate/", self.issue_view, "members_certificate_issue"),
+            self.route("certificate/<int:pk>/revoke/", self.revoke_view, "members_certificate_revoke"),
             *super().get_urls(),
         ]
 

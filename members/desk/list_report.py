@@ -7,7 +7,7 @@ from functools import partial
 from django import forms
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
-from django.urls import URLPattern, path
+from django.urls import URLPattern
 from django.utils import timezone, translation
 from django.utils.formats import date_format
 from django.utils.text import capfirst
@@ -39,8 +39,7 @@ def may_see(request: HttpRequest) -> bool:
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    view = site.admin_view(partial(list_page, site), part_of=desk_admin_for(Member))
-    return [path("reports/members/", view, name="report-members")]
+    return [desk_admin_for(Member).route("reports/members/", partial(list_page, site), "report-members")]
 
 
 class ListForm(Prompts, forms.Form):

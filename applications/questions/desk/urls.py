@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 
 from django.http import HttpResponseBase
-from django.urls import URLPattern, path
+from django.urls import URLPattern
 
 from applications.models import Question
 from applications.questions.desk import listing, opening, overview, paper_votes, steps
@@ -31,12 +31,9 @@ STEPS: dict[str, type[steps.QuestionStep]] = {
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return the URL patterns of all pages about written votes, for the staff who work on applications."""
-    question_admin = desk_admin_for(Question)
-    patterns = []
-    for route, name, view in PAGES:
-        protected = site.admin_view(partial(view, question_admin), part_of=question_admin)
-        patterns.append(path(f"questions/{route}", protected, name=name))
+    admin = desk_admin_for(Question)
+    patterns = [admin.route(f"questions/{route}", partial(view, admin), name) for route, name, view in PAGES]
     for name, step in STEPS.items():
-        step_view = site.admin_view(partial(question_admin.step_view, step=step))
-        patterns.append(path(f"questions/<int:pk>/{name}/", step_view, name=f"question-{name}"))
+        view = partial(admin.step_view, step=step)
+        patterns.append(admin.route(f"questions/<int:pk>/{name}/", view, f"question-{name}"))
     return patterns

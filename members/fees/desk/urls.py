@@ -4,7 +4,7 @@ from collections.abc import Callable
 from functools import partial
 
 from django.http import HttpResponseBase
-from django.urls import URLPattern, path
+from django.urls import URLPattern
 
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
@@ -64,11 +64,8 @@ STEPS: dict[str, type[Step[Fee]]] = {
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return the URL patterns of all pages about fees. Only the staff who work on fees may open them."""
     fee_admin = desk_admin_for(Fee)
-    patterns = []
-    for route, name, view in PAGES:
-        protected = site.admin_view(partial(view, fee_admin), part_of=fee_admin)
-        patterns.append(path(f"fees/{route}", protected, name=name))
+    patterns = [fee_admin.route(f"fees/{route}", partial(view, fee_admin), name) for route, name, view in PAGES]
     for name, step in STEPS.items():
-        step_view = site.admin_view(partial(fee_admin.step_view, step=step))
-        patterns.append(path(f"fees/<int:pk>/{name}/", step_view, name=f"fee-{name}"))
+        view = partial(fee_admin.step_view, step=step)
+        patterns.append(fee_admin.route(f"fees/<int:pk>/{name}/", view, f"fee-{name}"))
     return patterns
