@@ -7,7 +7,6 @@ from django.urls import reverse
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Step
-from members.fees.ledger import lock_ledger
 from members.models import Fee, FeeSettings
 
 # Fees can be for these years. The limits only keep nonsense out of URLs and forms.
@@ -48,8 +47,7 @@ class YearStep(Step[FeeSettings]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, year: int) -> HttpResponse:
         """Show the step's page, or lock the ledger and take the step. Raise Http404 if the cluster charges no fees."""
-        if request.method == "POST":
-            lock_ledger()
+        fee_admin.lock_on_post(request)
         fee_settings = FeeSettings.current()
         if fee_settings is None or year not in YEARS:
             raise Http404

@@ -20,7 +20,6 @@ from cluster_portal.desk.steps import Preview, Step
 from members.fees.billing import ENTER_EMAIL, billing_details_of
 from members.fees.classes import class_choices
 from members.fees.desk.base import YEARS
-from members.fees.ledger import lock_ledger
 from members.fees.mail.missed_notices import return_missed_notices_to_desk
 from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import Billing, Fee, FeeSettings, Member, User
@@ -52,8 +51,7 @@ class ChangeBilling(Step[Member]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the step's page, or lock the ledger and take the step. Raise Http404 if the cluster charges no fees."""
-        if request.method == "POST":
-            lock_ledger()
+        fee_admin.lock_on_post(request)
         if not FeeSettings.objects.exists():
             raise Http404
         member = get_object_or_404(Member.objects.unmerged(), pk=pk)

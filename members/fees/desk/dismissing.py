@@ -8,7 +8,6 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Step
-from members.fees.ledger import lock_ledger
 from members.models import DismissedEntry, FeeSettings, UnansweredEntry, User
 
 DISMISSED = gettext_noop("An entry of a bank statement was dismissed.")
@@ -27,8 +26,7 @@ class DismissQuestion(Step[FeeSettings]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the step's page, or lock the ledger and take the step. A closed question leads back to the list."""
-        if request.method == "POST":
-            lock_ledger()
+        fee_admin.lock_on_post(request)
         fee_settings = get_object_or_404(FeeSettings)
         entry = UnansweredEntry.objects.without_mistakes_or_duplicates().filter(pk=pk).first()
         if entry is None:

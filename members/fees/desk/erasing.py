@@ -7,7 +7,6 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Preview, Step
-from members.fees.ledger import lock_ledger
 from members.fees.payer_erasure import entries_of_same_payer, erase_payers
 from members.models import BankEntry, Fee, Payment, User
 
@@ -22,8 +21,7 @@ class ErasePayer(Step[Fee]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the page for the payment with this primary key, or lock the ledger and take the step."""
-        if request.method == "POST":
-            lock_ledger()
+        fee_admin.lock_on_post(request)
         payment = get_object_or_404(Payment, pk=pk)
         if payment.bank_entry is None:
             raise Http404

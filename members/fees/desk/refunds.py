@@ -86,8 +86,7 @@ class UndoRefundedCredit(Step[Fee]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the page for a bank's entry, or lock the ledger and take the step. A second press does nothing."""
-        if request.method == "POST":
-            ledger.lock_ledger()
+        fee_admin.lock_on_post(request)
         credit = refunds.refunded_credits().filter(pk=pk).first()
         if credit is None:
             return redirect("admin:fees-statement")

@@ -14,15 +14,13 @@ from cluster_portal.desk.steps import Step
 from members.fees.applicants import find_paying_applicants
 from members.fees.collectable import fees_with_old_account
 from members.fees.desk.settings_form import FeeSettingsForm
-from members.fees.ledger import lock_ledger
 from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show or save the settings. The first save switches fees on."""
-    if request.method == "POST":
-        lock_ledger()
+    fee_admin.lock_on_post(request)
     form = FeeSettingsForm(submitted_data(request))
     if not form.is_valid():
         return fee_admin.show(
@@ -57,8 +55,7 @@ class SwitchFeesOff(Step[FeeSettings]):
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         """Show the step's page, or lock the ledger and take the step."""
-        if request.method == "POST":
-            lock_ledger()
+        fee_admin.lock_on_post(request)
         fee_settings = FeeSettings.current()
         if fee_settings is None:
             return redirect("admin:fees-settings")
