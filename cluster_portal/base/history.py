@@ -1,11 +1,14 @@
-"""A readable change history of a record, built from its django-pghistory `events`."""
+"""Keeping a record's django-pghistory `events`, and building a readable change history from them."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict, Unpack
 
+import pghistory
 from django.contrib.auth import get_user_model
+from django.db.models import Model
 
 from cluster_portal.base.forms.changes import Change, diff_field_values, snapshot_field_values
 
@@ -28,6 +31,22 @@ class RecordEdit:
     who: User | None
     is_first: bool
     changes: list[Change]
+
+
+class _TrackOptions(TypedDict, total=False):
+    fields: list[str]
+    exclude: list[str]
+    model_name: str
+
+
+def keeps_history[M: Model](
+    *, with_deletions: bool = False, **options: Unpack[_TrackOptions]
+) -> Callable[[type[M]], type[M]]:
+    """Return a model decorator that stores each saved version of a row in `events`. `options` go to pghistory."""
+    events = [pghistory.InsertEvent(), pghistory.UpdateEvent()]
+    if with_deletions:
+        events.append(pghistory.DeleteEvent())
+    return pghistory.track(*events, obj_field=pghistory.ObjForeignKey(related_name="events"), **options)
 
 
 def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[RecordEdit]:

@@ -2,11 +2,12 @@
 
 from datetime import timedelta
 
-import pghistory
 import pgtrigger
 from django.db import models
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.history import keeps_history
 
 
 class Seal(models.Model):
@@ -27,9 +28,7 @@ class Seal(models.Model):
         return self.value
 
 
-@pghistory.track(
-    pghistory.InsertEvent(), pghistory.UpdateEvent(), obj_field=pghistory.ObjForeignKey(related_name="events")
-)
+@keeps_history()
 class RetentionPeriod(models.Model):
     """The number of days that the coordinator has chosen for a retention rule, instead of its default.
 

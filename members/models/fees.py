@@ -4,7 +4,6 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Self
 
-import pghistory
 import pgtrigger
 from django.conf import settings
 from django.db import models
@@ -14,6 +13,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_or_moment_to_come
+from cluster_portal.base.history import keeps_history
 from cluster_portal.base.money import ZERO, EuroField
 from cluster_portal.base.text.cleaning import LineField
 from members.models.member import Member
@@ -62,12 +62,7 @@ class _OfRealMembers(models.Manager["Fee"]):
 FeeManager = _OfRealMembers.from_queryset(FeeQuerySet)
 
 
-@pghistory.track(
-    pghistory.InsertEvent(),
-    pghistory.UpdateEvent(),
-    exclude=["paid", "is_notice_cancelled"],
-    obj_field=pghistory.ObjForeignKey(related_name="events"),
-)
+@keeps_history(exclude=["paid", "is_notice_cancelled"])
 class Fee(models.Model):
     """An amount that a member owes the cluster. A fee is never deleted: waiving it sets its amount to zero."""
 

@@ -7,7 +7,6 @@ their broader terms. `members/sql/wordings.sql` holds that rule, and `linear_nee
 from collections.abc import Iterable
 from typing import NamedTuple, Self
 
-import pghistory
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchQueryField, SearchVectorField
@@ -17,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import count_subquery, lock_table
 from cluster_portal.base.generated_field import GeneratedField
+from cluster_portal.base.history import keeps_history
 from cluster_portal.base.saving import save_fields
 from cluster_portal.base.text.bilingual import Bilingual, fields_current_language_first
 from cluster_portal.base.text.cleaning import LineField
@@ -72,14 +72,7 @@ class TagGroup(models.Model):
         return self.name
 
 
-@pghistory.track(
-    pghistory.InsertEvent(),
-    pghistory.UpdateEvent(),
-    pghistory.DeleteEvent(),
-    fields=["name_lt", "name_en"],
-    obj_field=pghistory.ObjForeignKey(related_name="events"),
-    model_name="TagEvent",
-)
+@keeps_history(with_deletions=True, fields=["name_lt", "name_en"], model_name="TagEvent")
 class Tag(models.Model):
     """A product or service that members offer or seek, with one name in each language.
 

@@ -10,6 +10,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.history import keeps_history
 from cluster_portal.base.money import ZERO, EuroField
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import AddressField, LineField
@@ -21,13 +22,7 @@ if TYPE_CHECKING:
     from members.models.history_types import FeeClassEvent, FeeSettingsEvent
 
 
-@pghistory.track(
-    pghistory.InsertEvent(),
-    pghistory.UpdateEvent(),
-    pghistory.DeleteEvent(),
-    exclude=["statement_until"],
-    obj_field=pghistory.ObjForeignKey(related_name="events"),
-)
+@keeps_history(with_deletions=True, exclude=["statement_until"])
 class FeeSettings(models.Model):
     """The settings of fees. The table has one row, or none in a cluster that charges no fees."""
 
@@ -70,12 +65,7 @@ def format_iban(iban: str) -> str:
     return " ".join(iban[start : start + 4] for start in range(0, len(iban), 4))
 
 
-@pghistory.track(
-    pghistory.InsertEvent(),
-    pghistory.UpdateEvent(),
-    pghistory.DeleteEvent(),
-    obj_field=pghistory.ObjForeignKey(related_name="events"),
-)
+@keeps_history(with_deletions=True)
 class FeeClass(models.Model):
     """A yearly amount for some of the members. It only feeds proposals, so changing it changes no existing fee."""
 
