@@ -18,9 +18,9 @@ def old_log_ins(period: timedelta) -> QuerySet[LogIn]:
     return LogIn.objects.filter(at__lt=timezone.now() - period)
 
 
-def delete_old_log_ins(period: timedelta) -> int:
-    deleted, _by_model = old_log_ins(period).delete()
-    return deleted
+def _delete_rows(*querysets: QuerySet) -> int:
+    """Delete the rows of these querysets, and return their number."""
+    return sum(rows.delete()[0] for rows in querysets)
 
 
 def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
@@ -40,15 +40,6 @@ def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
     return querysets + [model._base_manager.filter(answered_at__lt=cutoff) for model in AccessRequest.__subclasses__()]
 
 
-def delete_old_invitations_and_requests(period: timedelta) -> int:
-    """Delete the invitations and access requests that ended more than `period` ago, and return their number."""
-    total = 0
-    for rows in old_invitations_and_requests(period):
-        deleted, _by_model = rows.delete()
-        total += deleted
-    return total
-
-
 def photos_of_former_members(period: timedelta) -> QuerySet[MemberPhoto]:
     """Return the photographs of the former members whose last step or merge was recorded more than `period` ago.
 
@@ -63,11 +54,6 @@ def photos_of_former_members(period: timedelta) -> QuerySet[MemberPhoto]:
     return MemberPhoto.objects.filter(member__in=long_gone)
 
 
-def delete_photos_of_former_members(period: timedelta) -> int:
-    deleted, _by_model = photos_of_former_members(period).delete()
-    return deleted
-
-
 RULES = [
     Rule(
         name="log-ins",
@@ -77,7 +63,7 @@ RULES = [
         least=30,
         most=365,
         count=lambda period: old_log_ins(period).count(),
-        erase=delete_old_log_ins,
+        erase=lambda period: _delete_rows(old_log_ins(period)),
     ),
     Rule(
         name="invitations",
@@ -89,7 +75,7 @@ RULES = [
         least=30,
         most=1095,
         count=lambda period: sum(rows.count() for rows in old_invitations_and_requests(period)),
-        erase=delete_old_invitations_and_requests,
+        erase=lambda period: _delete_rows(*old_invitations_and_requests(period)),
     ),
     Rule(
         name=PHOTO_RULE,
@@ -99,6 +85,6 @@ RULES = [
         least=30,
         most=1095,
         count=lambda period: photos_of_former_members(period).count(),
-        erase=delete_photos_of_former_members,
+        erase=lambda period: _delete_rows(photos_of_former_members(period)),
     ),
 ]

@@ -6,8 +6,9 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.operations.models import RetentionRun
+from cluster_portal.operations.retention import RULES
 from members.models import Member
-from members.retention import PHOTO_RULE, delete_photos_of_former_members
+from members.retention import PHOTO_RULE
 from tests.support import factories
 
 pytestmark = pytest.mark.django_db
@@ -24,5 +25,5 @@ def test_photographs_are_deleted_only_after_a_whole_period_as_a_former_member(la
     RetentionRun.objects.create(name=PHOTO_RULE, at=now if lately == "upgraded" else long_ago, count=0)
     if lately == "merged":
         Member.objects.filter(pk=factories.member().pk).update(status="merged", merged_into=member, company_code="")
-    delete_photos_of_former_members(timedelta(days=30))
+    RULES[PHOTO_RULE].erase(timedelta(days=30))
     assert member.photos.exists() == bool(lately)
