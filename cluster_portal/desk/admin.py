@@ -419,6 +419,9 @@ class DeskAdmin(admin.ModelAdmin):
         The action is performed if the form is submitted and valid, nothing blocks it and no preview was requested. A
         view calls this instead of `step_view` if it loads the record and builds the form itself.
         """
+        if not request.user.is_authenticated:
+            raise PermissionDenied
+        step.user = request.user
         step.adapt_to(request.user)
         obstacles = step.obstacles()
         wants_preview = any(button in request.POST for button in step.preview_buttons)
@@ -450,9 +453,7 @@ class DeskAdmin(admin.ModelAdmin):
 
         If the form has a `log_message`, that is written to the admin log.
         """
-        if not request.user.is_authenticated:
-            raise PermissionDenied
-        message = step.take(request.user)
+        message = step.take(step.user)
         if step.log_message:
             self.log_done(request, step.record, step.log_message)
         messages.add_message(request, step.message_level, str(message))

@@ -76,6 +76,9 @@ class Step[RecordT: Model](OptimisticLockForm):
     # The level of the message that `take` returns. `take` may change it to report that nothing was done.
     message_level: int = messages.SUCCESS
 
+    # Who has opened the page. `DeskAdmin.run_step` sets this, so `__init__` and `state` cannot use it.
+    user: User
+
     # A record's page lists step classes, which the template engine would otherwise instantiate.
     do_not_call_in_templates = True
 

@@ -21,7 +21,7 @@ from applications.workflow.meetings import why_no_meetings
 from applications.workflow.transitions import Verb
 from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.locality import is_trial_without_email
-from cluster_portal.desk.permissions import Account, DeskArea, works_on
+from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
 from members.models import Member, User
@@ -38,12 +38,6 @@ def describe_other_way() -> str:
 class StepForVoters(ApplicationStep):
     """A step that emails the voters, and warns of the founders that have none."""
 
-    may_appoint = False
-
-    def adapt_to(self, user: Account) -> None:
-        """Note whether the user can open the page that appoints voters."""
-        self.may_appoint = works_on(user, DeskArea.MEMBERS)
-
     def describe_founders_without_voter(self, founders: list[Member]) -> list[str]:
         with_voter = {role.member for role in emails.voting_representatives(founders)}
         names = [str(founder) for founder in founders if founder not in with_voter]
@@ -53,7 +47,7 @@ class StepForVoters(ApplicationStep):
             "These founders have no voter: %(founders)s. Appoint one, or record their votes cast on paper or at a"
             " meeting."
         ) % {"founders": ", ".join(names)}
-        if not self.may_appoint:
+        if not works_on(self.user, DeskArea.MEMBERS):
             return [warning]
         url = reverse("admin:members_member_voters")
         return [format_html('{} <a href="{}">{}</a>', warning, url, gettext("Appoint the founders’ voters"))]

@@ -101,15 +101,7 @@ class ErasePerson(Step[User]):
         return {"also": [erasure.describe_request_and_deadline(self.erasure_request)]}
 
 
-class AccountStep(Step[User]):
-    """The base of the steps whose obstacles or previews depend on who takes them, `asked_by`."""
-
-    def __init__(self, *args: Any, record: User, asked_by: User) -> None:
-        self.asked_by = asked_by
-        super().__init__(*args, record=record)
-
-
-class CloseAccount(AccountStep):
+class CloseAccount(Step[User]):
     """Nothing stands in the way of this step, not even a stale page, because it also shuts a stolen account."""
 
     title = _("Close the account")
@@ -127,7 +119,7 @@ class CloseAccount(AccountStep):
             *describe_loss_of_last_voter(person.representations.all()),
         ]
         for member in members_referring_to_person(person):
-            sentences += describe_person_removal(member, person, self.asked_by, closes_account=True)
+            sentences += describe_person_removal(member, person, self.user, closes_account=True)
         return Preview([*sentences, gettext("You can reopen the account, but that brings back nothing that is lost.")])
 
     def take(self, by: User) -> str:
@@ -140,7 +132,7 @@ class CloseAccount(AccountStep):
         return gettext("The account was closed.")
 
 
-class ReopenAccount(AccountStep):
+class ReopenAccount(Step[User]):
     title = _("Reopen the account")
     will_do = [_("The person can log in again, with the roles and rights that the account still has.")]
 
@@ -154,7 +146,7 @@ class ReopenAccount(AccountStep):
         return gettext("The account was reopened.")
 
 
-class ResetSecondFactor(AccountStep):
+class ResetSecondFactor(Step[User]):
     """Email a person a link with which they confirm the reset of their two-factor authentication."""
 
     title = _("Reset two-factor authentication")
@@ -162,7 +154,7 @@ class ResetSecondFactor(AccountStep):
     log_message = gettext_noop("Asked to reset two-factor authentication.")
 
     def obstacles(self) -> list[str]:
-        return lost_factor.describe_reset_obstacles(self.record, self.asked_by)
+        return lost_factor.describe_reset_obstacles(self.record, self.user)
 
     def preview(self) -> Preview:
         make_sure = gettext(
@@ -184,7 +176,7 @@ class ResetSecondFactor(AccountStep):
         return gettext("We have emailed %(address)s a link.") % {"address": person.email}
 
 
-class ChangeSuperuserStatus(AccountStep):
+class ChangeSuperuserStatus(Step[User]):
     """The base of the steps that set another person's `is_superuser` to `new_status`."""
 
     new_status: ClassVar[bool]
@@ -193,7 +185,7 @@ class ChangeSuperuserStatus(AccountStep):
         person = self.record
         if person.is_superuser == self.new_status:
             return [gettext("Nothing was changed: this is already set.")]
-        if person.pk == self.asked_by.pk:
+        if person.pk == self.user.pk:
             return [gettext("You cannot remove your own administrator rights; another administrator must do it.")]
         if not person.is_active:
             return [gettext("The account is closed.")]

@@ -146,9 +146,8 @@ class AskForFigures(Step[Identity]):
     button = gettext_lazy("Send the emails")
     template = "admin/members/figures/ask.html"
 
-    def __init__(self, data: QueryDict | None, year: int, sender: User) -> None:
+    def __init__(self, data: QueryDict | None, year: int) -> None:
         self.year = year
-        self.sender = sender
         super().__init__(data, record=identity())
 
     @cached_property
@@ -197,12 +196,12 @@ class AskForFigures(Step[Identity]):
                 len(contacts),
             )
             sentences.append(message % {"count": len(contacts)})
-            sentences.append(describe_invitation_terms(self.sender))
+            sentences.append(describe_invitation_terms(self.user))
         if self.missing_figures.emailed_today:
             sentences.append(_("Those who have been emailed today get no second email."))
         if self.missing_figures.reached_count > 1:
             sentences.append(_("Each member gets its own email, like the example below."))
-        invitations = render_example_invitations(contacts, self.sender, year=self.year)
+        invitations = render_example_invitations(contacts, self.user, year=self.year)
         return Preview(sentences, letters=[*self._render_example_emails(), *invitations])
 
     def _figures_of_invited(self) -> list[YearlyFigures]:
