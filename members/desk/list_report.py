@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.downloads import download_response
 from cluster_portal.desk.admin import desk_admin_for
@@ -45,11 +46,7 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
 class ListForm(Prompts, forms.Form):
     prompts = {"day": gettext_lazy("Choose the day.")}
 
-    day = forms.DateField(
-        label=gettext_lazy("Day"),
-        validators=[day_until_now],
-        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
-    )
+    day = DatePickerField(label=gettext_lazy("Day"), validators=[day_until_now])
     language = forms.ChoiceField(label=gettext_lazy("Language of the file"), choices=settings.LANGUAGES)
 
 

@@ -6,13 +6,13 @@ The usual step refuses a past day, which may mean either old news or a typo. Thi
 from datetime import date
 from typing import Any
 
-from django import forms
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
 from news import publishing
@@ -29,11 +29,7 @@ class PublishOldNews(Step[Post]):
     stale = PublishStep.stale
     prompts = {"day": _("Enter the day, for example, 2026-01-31.")}
 
-    day = forms.DateField(
-        label=_("The post’s real date"),
-        validators=[day_until_now],
-        widget=forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d"),
-    )
+    day = DatePickerField(label=_("The post’s real date"), validators=[day_until_now])
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Propose an event's own day."""

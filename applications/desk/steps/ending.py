@@ -9,12 +9,13 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.applicant_checks import describe_answers
-from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
+from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import TIME_TO_REOPEN
 from applications.terms import may_have_paid
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
@@ -120,7 +121,7 @@ class WithdrawForApplicant(ApplicationStep):
         "reference": _("Enter where the applicant’s letter or email can be found."),
     }
 
-    requested_on = date_picker_field(label=_("Date of the applicant’s letter or email"), validators=[day_until_now])
+    requested_on = DatePickerField(label=_("Date of the applicant’s letter or email"), validators=[day_until_now])
     reference = forms.CharField(
         label=_("Where can it be found?"),
         help_text=_("For example, “email to the coordinator”. The applicant reads it too."),

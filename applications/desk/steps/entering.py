@@ -12,13 +12,14 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import ApplicationStep, date_picker_field
+from applications.desk.steps.base import ApplicationStep
 from applications.exceptions import AlreadyKnown
 from applications.models import Application, Attachment, FormQuestion
 from applications.workflow import admission, joining
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.base.uploads.documents import RemovedFilesField, SignedDocumentsField
@@ -35,7 +36,7 @@ OPTIONAL = ["contact_phone", "company_code", "municipality", "address", "website
 class LetterForm(Prompts, forms.ModelForm):
     prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
 
-    received_on = date_picker_field(label=_("Day received"), validators=[day_until_now])
+    received_on = DatePickerField(label=_("Day received"), validators=[day_until_now])
     document = SignedDocumentsField(
         label=_("The letter"),
         help_text=_("PDFs, photos or e-signed documents. Save an email as PDF. Those who decide will read them."),

@@ -11,12 +11,13 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, date_picker_field
+from applications.desk.steps.base import ApplicationStep
 from applications.double_roles import describe_double_roles
 from applications.models import Application, ApplicationHistory, Meeting, Status
 from applications.terms import Progress
 from applications.workflow import meetings
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.attachments import CheckedFileField
 from cluster_portal.desk.admin import parse_pk
@@ -71,7 +72,7 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
     template = "admin/applications/application/meeting.html"
     prompts = {"day": _("Enter the day of the meeting.")}
 
-    day = date_picker_field(
+    day = DatePickerField(
         label=_("Day of the meeting"),
         help_text=_("A new member’s public page shows it, and it cannot be corrected after the admission."),
         validators=[day_until_now],

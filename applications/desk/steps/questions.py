@@ -11,9 +11,10 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
+from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.models import Application, Attachment, Status
 from applications.workflow import joining
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.desk.steps import Preview, Step
@@ -44,7 +45,7 @@ class RequestInformation(ApplicationStep):
         help_text=_("The applicant sees the question there, above the fields."),
         required=False,
     )
-    answer_by = date_picker_field(
+    answer_by = DatePickerField(
         label=_("Until when may the applicant answer?"),
         help_text=_(
             "Reminders are sent one week before and again one day before. If you set no date, the applicant has two"

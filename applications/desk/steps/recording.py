@@ -12,11 +12,12 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.ballot import describe_other_way
-from applications.desk.steps.base import ApplicationStep, date_picker_field
+from applications.desk.steps.base import ApplicationStep
 from applications.models import Application, Ballot, Vote
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, Stand
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit
 from cluster_portal.desk.steps import Preview, Step
@@ -32,7 +33,7 @@ class StepFromPaper[RecordT: Model](Step[RecordT]):
         "reference": _("Enter where the document or the minutes of the meeting can be found."),
     }
 
-    decided_on = date_picker_field(label=_("Date of the document or meeting"), validators=[day_until_now])
+    decided_on = DatePickerField(label=_("Date of the document or meeting"), validators=[day_until_now])
     reference = forms.CharField(
         label=_("Document reference"), help_text=_("For example, “Minutes of the meeting no. 7”."), max_length=200
     )

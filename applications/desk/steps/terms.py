@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.applicant_checks import similar_former_members
-from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
+from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.terms import PapersForm
 from applications.form.terms import signed_papers_field
 from applications.models import AdmissionTerms, Application, TermsFile
@@ -20,6 +20,7 @@ from applications.models.terms import WORDS_LENGTH_MAX
 from applications.terms import Phase, Progress, applications_told_old_account, needs_fee, needs_papers
 from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import CENT, AmountField
 from cluster_portal.base.uploads.attachments import CheckedFile
@@ -46,7 +47,7 @@ class SendTerms(ApplicationStep, PapersForm):
 
     reason = textarea_field(_("Why are you asking again?"), READ_AS_TYPED, WORDS_LENGTH_MAX, rows=3)
     asks_fee, asks_papers = forms.fields_for_model(AdmissionTerms, ["asks_fee", "asks_papers"]).values()
-    answer_by = date_picker_field(label=_("The last day"), validators=[joining.validate_answer_deadline])
+    answer_by = DatePickerField(label=_("The last day"), validators=[joining.validate_answer_deadline])
     words = textarea_field(_("Explanation (optional)"), READ_AS_TYPED, WORDS_LENGTH_MAX, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

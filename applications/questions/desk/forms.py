@@ -17,11 +17,12 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import date_picker_field, textarea_field
+from applications.desk.steps.base import textarea_field
 from applications.models import Question
 from applications.models.question import DECISION_LENGTH, MOST_DECISIONS, TEXT_LENGTH, TITLE_LENGTH, Decision
 from applications.questions.rules import NamedRule
 from applications.questions.workflow import validate_decisions, validate_last_day
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.forms.editing import copy_data_with_value
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line, clean_text
@@ -45,7 +46,7 @@ def suggest_last_day() -> date:
 
 def last_day_field() -> forms.DateField:
     """Return the field for the last day of a vote that opens today."""
-    return date_picker_field(label=_("Last day"), initial=suggest_last_day, validators=[validate_last_day])
+    return DatePickerField(label=_("Last day"), initial=suggest_last_day, validators=[validate_last_day])
 
 
 def reason_field() -> forms.CharField:

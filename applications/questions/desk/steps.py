@@ -10,7 +10,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import date_picker_field, textarea_field
+from applications.desk.steps.base import textarea_field
 from applications.models import Question
 from applications.models.question import TEXT_LENGTH
 from applications.questions import workflow
@@ -18,6 +18,7 @@ from applications.questions.desk.forms import CHOOSE_LAST_DAY, WRITE_THE_REASON,
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
 
@@ -43,7 +44,7 @@ class ExtendQuestion(QuestionStep):
     stale = _("The vote has been extended since you opened this page. Check whether it needs still more time.")
     prompts = {"last_day": CHOOSE_LAST_DAY, "reason": WRITE_THE_REASON}
 
-    last_day = date_picker_field(label=_("New last day"))
+    last_day = DatePickerField(label=_("New last day"))
     reason = reason_field()
 
     def state(self) -> str:

@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_in_words, short_date
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.money import euros
 from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.steps import Preview
@@ -25,11 +26,7 @@ class DeferFee(FeeStep):
     title = gettext_lazy("Allow more time to pay")
     button = gettext_lazy("Save")
 
-    deferred_until = forms.DateField(
-        label=gettext_lazy("The member will pay by"),
-        required=False,
-        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
-    )
+    deferred_until = DatePickerField(label=gettext_lazy("The member will pay by"), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

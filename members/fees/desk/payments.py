@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.dates import day_until_now, short_date
+from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
@@ -24,13 +25,8 @@ from members.models.fees import FeeQuerySet
 
 
 def day_until_today_field(label: LazyText, help_text: LazyText = "", *, required: bool = True) -> forms.DateField:
-    return forms.DateField(
-        label=label,
-        help_text=help_text,
-        required=required,
-        initial=timezone.localdate,
-        validators=[day_until_now],
-        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
+    return DatePickerField(
+        label=label, help_text=help_text, required=required, initial=timezone.localdate, validators=[day_until_now]
     )
 
 
