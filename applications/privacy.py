@@ -273,7 +273,6 @@ OF_MEMBER = DownloadTable(
     model="applications.Application",
     title=_("Applications"),
     fields=ORGANISATION,
-    of="member",
     worked_out=AS_TOLD,
 )
 HOOKS = [ErasureHook(_lock_applications_and_questions, _why_cannot_erase_user, EFFECT)]

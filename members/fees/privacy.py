@@ -88,7 +88,6 @@ OF_MEMBER = [
         model="members.Billing",
         title=_("Billing details"),
         fields="email fee_class__name_lt",
-        of="member",
     ),
     DownloadTable(
         key="fees",

@@ -36,7 +36,7 @@ class DownloadTable:
     model: str
     title: LazyText
     fields: str
-    of: str | Callable[[Any], Q] = "user"
+    of: str | Callable[[Any], Q] = "member"
     worked_out: Mapping[str, Any] = field(default_factory=dict)
 
     def rows(self, whose: User | Member) -> QuerySet:
@@ -57,6 +57,7 @@ class PersonalDataTable(DownloadTable):
     unchanged, and its text documents why. `effects` returns sentences for the preview of an erasure.
     """
 
+    of: str | Callable[[User], Q] = "user"
     erase: Callable[[User], object] | None = None
     stays: str = ""
     effects: Callable[[User], list[str]] | None = None

@@ -91,7 +91,6 @@ OF_MEMBER = [
         model="news.Proposal",
         title=_("Proposed posts that have not been published"),
         fields="sent_at kind returned_at",
-        of="member",
     ),
     DownloadTable(
         key="proposed_posts",
