@@ -94,10 +94,6 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         """Return only submitted applications. The coordinator must not see drafts."""
         return Application.objects.filter(submitted_at__isnull=False).order_by(*self.ordering)
 
-    def has_add_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
-        """Forbid the admin's own form for adding. `enter_view` takes its place."""
-        return False
-
     def has_change_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
         """Forbid editing applications in the admin's form. They change through workflow actions."""
         return False

@@ -73,6 +73,7 @@ class FormQuestionForm(EditForm):
 class FormQuestionAdmin(DeskAdmin):
     section = "settings"
     form = FormQuestionForm
+    takes_new_records = True
     list_title = _("Questions for applicants")
     add_title = _("New question for applicants")
     change_title = _("Question for applicants")

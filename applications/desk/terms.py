@@ -112,9 +112,6 @@ class AdmissionTermsAdmin(DeskAdmin):
     section = "settings"
     list_title = change_title = EditTerms.title
 
-    def has_add_permission(self, request: HttpRequest, obj: AdmissionTerms | None = None) -> bool:
-        return False
-
     def get_urls(self) -> list[URLPattern]:
         return [
             self.page("", self.edit_view, "changelist"),

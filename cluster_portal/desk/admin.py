@@ -83,6 +83,8 @@ class DeskAdmin(admin.ModelAdmin):
     section = ""
     # A short description for the list of settings (see `navigation.Page`).
     purpose: LazyText = ""
+    # Whether staff can create records with the admin's own form.
+    takes_new_records = False
     # Whether staff can add notes and tasks to the records.
     takes_notes = False
     # The field or expression that names a record beside its notes and tasks.
@@ -120,7 +122,10 @@ class DeskAdmin(admin.ModelAdmin):
         """Allow the staff who have access to this admin's area of work, such as members or news."""
         return works_on(request.user, self.area)
 
-    has_module_permission = has_add_permission = has_change_permission = has_view_permission
+    has_module_permission = has_change_permission = has_view_permission
+
+    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        return self.takes_new_records and works_on(request.user, self.area)
 
     def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         """Forbid deleting records unless a subclass allows it, because most records are permanent."""
@@ -495,7 +500,5 @@ class DeskAdmin(admin.ModelAdmin):
 class StaffReads(DeskAdmin):
     """A read-only admin. Staff see all records, but cannot add, edit or delete them through a form."""
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+    def has_change_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         return False
-
-    has_change_permission = has_add_permission

@@ -44,10 +44,6 @@ class IntroductionAdmin(DeskAdmin):
 
     has_module_permission = has_change_permission = has_view_permission
 
-    def has_add_permission(self, request: HttpRequest, obj: ReportIntroduction | None = None) -> bool:
-        """Return False, because saving a year's form creates its row."""
-        return False
-
     def get_object(
         self, request: HttpRequest, object_id: str, from_field: str | None = None
     ) -> ReportIntroduction | None:

@@ -102,10 +102,6 @@ class RegistrationAdmin(DeskAdmin):
         """Return the query parameters that may filter the list, adding `post__in` for the yearly report's links."""
         return super().lookups(request) | {"post__in"}
 
-    def has_add_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
-        """Forbid adding a registration here. People are added on the event's page."""
-        return False
-
     def has_change_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
         """Apply the usual permission, but forbid editing a registration whose personal data has been erased."""
         return super().has_change_permission(request, obj) and (obj is None or bool(obj.name))
