@@ -19,7 +19,7 @@ def post_overview(post_admin: DeskAdmin, request: HttpRequest, post: Post, **ext
         "has_missed_its_emails": has_missed_its_emails(post),
         "tab": request.GET.get("tab", ""),
         # Only the details show the timeline, so the other tabs do not load it.
-        "timeline": SimpleLazyObject(lambda: Timeline(request, post, logged_entries(post))),
+        "timeline": SimpleLazyObject(lambda: Timeline(request, post, logged_entries(post, kind.from_admin_log))),
         **kind.overview_context(request),
         **extra,
     }
