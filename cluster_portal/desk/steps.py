@@ -69,6 +69,8 @@ class Step[RecordT: Model](OptimisticLockForm):
     # The fields that the query string may prefill. Keep this short: a crafted link could otherwise put text into an
     # email, and the user might not notice it before submitting.
     initial_from_query: ClassVar[tuple[str, ...]] = ()
+    # The fields that start with the value that the record has under the same name.
+    initial_from_record: ClassVar[tuple[str, ...]] = ()
     # The names of the submit buttons that display the page again instead of taking the step.
     preview_buttons: ClassVar[tuple[str, ...]] = ("_preview",)
     # If set, this untranslated message is written to the admin log once the step has been taken.
@@ -86,6 +88,7 @@ class Step[RecordT: Model](OptimisticLockForm):
         """Create the form for an action on `record`, and note the record's state to detect concurrent changes."""
         self.record = record
         super().__init__(*args, state=self.state(), **kwargs)
+        self.initial.update({name: getattr(record, name) for name in self.initial_from_record})
 
     def adapt_to(self, user: Account) -> None:
         """Adapt the form to the user who has opened it, before it is validated or shown. By default nothing changes.

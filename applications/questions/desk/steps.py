@@ -106,6 +106,7 @@ class WriteRemarks(QuestionStep):
     title = _("Remarks for the minutes")
     button = _("Save")
     log_message = gettext_noop("The remarks for the minutes were changed.")
+    initial_from_record = ("remarks",)
 
     remarks = textarea_field(
         _("Remarks"),
@@ -113,11 +114,6 @@ class WriteRemarks(QuestionStep):
         max_length=TEXT_LENGTH,
         required=False,
     )
-
-    def get_initial_for_field(self, field: forms.Field, field_name: str) -> object:
-        if field_name == "remarks":
-            return self.record.remarks
-        return super().get_initial_for_field(field, field_name)
 
     def state(self) -> str:
         return sha256(self.record.remarks.encode()).hexdigest()

@@ -1,7 +1,5 @@
 """The step that notes the number of the accountant's invoice on a fee."""
 
-from typing import Any
-
 from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -18,16 +16,13 @@ class NoteInvoice(FeeStep):
 
     title = gettext_lazy("The accountant’s invoice")
     button = gettext_lazy("Save")
+    initial_from_record = ("invoice_number",)
     will_do = [
         gettext_lazy("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
         gettext_lazy("The number appears in the workbook, and helps to recognise the payment in a bank statement."),
     ]
 
     invoice_number = forms.CharField(label=gettext_lazy("Number of the invoice"), max_length=40, required=False)
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.initial["invoice_number"] = self.record.invoice_number
 
     def state(self) -> str:
         """Return the stored invoice number, by which an outdated page is detected."""

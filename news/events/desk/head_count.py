@@ -1,7 +1,5 @@
 """The step that records how many people came to an event whose list of names is missing or incomplete."""
 
-from typing import Any
-
 from django import forms
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
@@ -22,6 +20,7 @@ class EnterHeadCount(EventStep):
     title = _("Enter the head count")
     log_message = gettext_noop("The head count was changed.")
     button = _("Save")
+    initial_from_record = ("head_count",)
     will_do = [
         _("The yearly report counts this many participants. Nobody is emailed."),
         _("A member counts as having come only if somebody from it is marked as present."),
@@ -34,10 +33,6 @@ class EnterHeadCount(EventStep):
         min_value=1,
         max_value=HEAD_COUNT_MAX,
     )
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.initial["head_count"] = self.record.head_count
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
