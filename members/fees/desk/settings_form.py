@@ -13,8 +13,8 @@ from stdnum import iban
 from cluster_portal.base.counts import CountFormField
 from cluster_portal.base.forms.editing import OptimisticLockForm, copy_data_with_value, state_of_fields
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.wrapped_line import SingleLineField
 from cluster_portal.base.money import ZERO, AmountField, euros
-from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.identity.current import identity
 from members.fees.classes import classes_with_employee_ranges
 from members.models import FeeClass, FeeSettings, Member
@@ -22,14 +22,6 @@ from members.models import FeeClass, FeeSettings, Member
 CLASSES_MAX = 15
 SETTINGS_FIELDS = ("payee", "iban", "days_to_pay", "entry_fee")
 CLASS_FIELDS = ("amount", "name_lt", "name_en", "from_employees")
-
-
-class SingleLineField(forms.CharField):
-    """A form field for one line of text, which is cleaned as a `LineField` stores it."""
-
-    def to_python(self, value: object) -> str:
-        """Return the text with single spaces and without invisible characters."""
-        return clean_line(super().to_python(value) or "")
 
 
 class FeeClassRow(Prompts, forms.Form):
