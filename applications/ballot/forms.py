@@ -14,6 +14,7 @@ from applications.models.question import Decision
 from applications.models.vote import Answer
 from applications.questions.rules import name_majority
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.textarea import textarea_field
 from members.models import User
 
 
@@ -122,12 +123,8 @@ class RecusalForm(Prompts, forms.Form):
     )
     # Only the confirmation page fills this in.
     agreed = forms.CharField(required=False, widget=forms.HiddenInput)
-    word = forms.CharField(
-        label=_("In a few words"),
-        required=False,
-        max_length=500,
-        help_text=_("It is recorded in the minutes."),
-        widget=forms.Textarea(attrs={"rows": 2}),
+    word = textarea_field(
+        _("In a few words"), _("It is recorded in the minutes."), max_length=500, rows=2, required=False
     )
 
     def clean(self) -> dict[str, Any]:
@@ -142,6 +139,4 @@ class ObjectionForm(Prompts, forms.Form):
 
     prompts = {"objection": _("Describe what is wrong with the recorded vote.")}
 
-    objection = forms.CharField(
-        label=_("What is wrong with the recorded vote?"), max_length=2000, widget=forms.Textarea(attrs={"rows": 3})
-    )
+    objection = textarea_field(_("What is wrong with the recorded vote?"), max_length=2000, rows=3)

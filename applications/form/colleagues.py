@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from django import forms
 from django.contrib import messages
 from django.core import signing
 from django.core.exceptions import PermissionDenied, ValidationError
@@ -16,6 +15,7 @@ from applications.form.forms import ACCESS_SALT
 from applications.form.views import get_own_application_or_404
 from applications.models import Application, ApplicationAccessRequest, Colleague, ColleagueRole
 from applications.permissions import is_applicant, may_see_status
+from cluster_portal.base.forms.textarea import textarea_field
 from members.models import Member
 from members.people import invitations
 from members.people.forms import NameForm
@@ -96,12 +96,12 @@ def revoke_or_reinvite_colleague(request: HttpRequest, pk: int, colleague_pk: in
 
 
 class AccessForm(NameForm):
-    message = forms.CharField(
-        label=gettext_lazy("Message to its representatives"),
-        required=False,
+    message = textarea_field(
+        gettext_lazy("Message to its representatives"),
+        gettext_lazy("For example, what you do there."),
         max_length=1000,
-        widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=gettext_lazy("For example, what you do there."),
+        rows=3,
+        required=False,
     )
 
 

@@ -39,6 +39,7 @@ from applications.workflow.terms import meet_terms
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import OptimisticLockForm
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
@@ -56,7 +57,7 @@ class QuestionForm(Prompts, forms.Form):
 
     prompts = {"question": _("Write your question.")}
 
-    question = forms.CharField(label=_("Your question"), max_length=2000, widget=forms.Textarea(attrs={"rows": 5}))
+    question = textarea_field(_("Your question"), max_length=2000, rows=5)
 
 
 @preserves_unsent_input
@@ -129,11 +130,8 @@ class AnswerForm(OptimisticLockForm):
     prompts = {"answer": _("Write your answer.")}
     stale = _("The coordinator has changed the question, so your answer is not sent. Check it, and send it again.")
 
-    answer = forms.CharField(
-        label=_("Your answer"),
-        help_text=_("Those who decide will read the question and your answer."),
-        max_length=5000,
-        widget=forms.Textarea(attrs={"rows": 5}),
+    answer = textarea_field(
+        _("Your answer"), _("Those who decide will read the question and your answer."), max_length=5000, rows=5
     )
 
     def __init__(self, application: Application, data: QueryDict | None = None) -> None:

@@ -10,6 +10,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.text.cleaning import clean_line, lines
 from news.models import Post
 from news.models.questions import LABEL_LENGTH, Question, StoredQuestion
@@ -37,18 +38,11 @@ class QuestionForm(Prompts, forms.Form):
     position = forms.IntegerField(label=_("No."), required=False, widget=forms.TextInput({"inputmode": "numeric"}))
     label_lt = forms.CharField(label=_("Question"), max_length=LABEL_LENGTH)
     kind = forms.ChoiceField(label=_("Kind of answer"), choices=Question.Kind.choices)
-    options_lt = forms.CharField(
-        label=_("Choices, one on each line"),
-        max_length=CHOICES_LENGTH,
-        required=False,
-        widget=forms.Textarea({"rows": 4}),
-    )
+    options_lt = textarea_field(_("Choices, one on each line"), max_length=CHOICES_LENGTH, rows=4, required=False)
     is_required = forms.BooleanField(label=_("An answer is required"), required=False)
     is_removed = forms.BooleanField(label=_("Remove"), required=False)
     label_en = forms.CharField(label=_("Question (English)"), max_length=LABEL_LENGTH, required=False)
-    options_en = forms.CharField(
-        label=_("Choices (English)"), max_length=CHOICES_LENGTH, required=False, widget=forms.Textarea({"rows": 4})
-    )
+    options_en = textarea_field(_("Choices (English)"), max_length=CHOICES_LENGTH, rows=4, required=False)
 
     def __init__(self, card: Card | None, number: int, fixed: Question | None = None) -> None:
         prefix = f"questions-{number}"

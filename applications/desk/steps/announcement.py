@@ -11,11 +11,11 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import textarea_field
 from applications.models import Application, Attachment
 from applications.workflow import admission
 from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
 from members.organisation.logo import LOGO_HINT, LogoField, as_logo_file, resize_to_png

@@ -10,7 +10,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, textarea_field
+from applications.desk.steps.base import ApplicationStep
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.double_roles import describe_double_roles
 from applications.models import Ballot, DecisionRule, Status
@@ -20,6 +20,7 @@ from applications.workflow import balloting
 from applications.workflow.meetings import why_no_meetings
 from applications.workflow.transitions import Verb
 from cluster_portal.base.counts import CountFormField
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview

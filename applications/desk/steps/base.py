@@ -3,7 +3,6 @@
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from django import forms
 from django.utils.functional import cached_property
 from django.utils.translation import gettext_lazy as _
 
@@ -92,10 +91,3 @@ class ApplicationStep(Step[Application]):
     def take(self, by: User) -> LazyText:
         self.verb(self.record, by, **self.cleaned_data)
         return self.done
-
-
-def textarea_field(
-    label: LazyText, help_text: LazyText, max_length: int = 5000, rows: int = 6, **options: Any
-) -> forms.CharField:
-    widget = forms.Textarea(attrs={"rows": rows})
-    return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)

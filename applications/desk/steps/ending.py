@@ -9,13 +9,14 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.applicant_checks import describe_answers
-from applications.desk.steps.base import ApplicationStep, textarea_field
+from applications.desk.steps.base import ApplicationStep
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import TIME_TO_REOPEN
 from applications.terms import may_have_paid
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.date_picker import DatePickerField
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients

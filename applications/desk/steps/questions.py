@@ -11,10 +11,11 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, textarea_field
+from applications.desk.steps.base import ApplicationStep
 from applications.models import Application, Attachment, Status
 from applications.workflow import joining
 from cluster_portal.base.forms.date_picker import DatePickerField
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.desk.steps import Preview, Step

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.applicant_checks import similar_former_members
-from applications.desk.steps.base import ApplicationStep, textarea_field
+from applications.desk.steps.base import ApplicationStep
 from applications.desk.terms import PapersForm
 from applications.form.terms import signed_papers_field
 from applications.models import AdmissionTerms, Application, TermsFile
@@ -21,6 +21,7 @@ from applications.terms import Phase, Progress, applications_told_old_account, n
 from applications.workflow import joining, terms
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.date_picker import DatePickerField
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.lazy_text import LazyText
 from cluster_portal.base.money import CENT, AmountField
 from cluster_portal.base.uploads.attachments import CheckedFile

@@ -17,7 +17,6 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import textarea_field
 from applications.models import Question
 from applications.models.question import DECISION_LENGTH, MOST_DECISIONS, TEXT_LENGTH, TITLE_LENGTH, Decision
 from applications.questions.rules import NamedRule
@@ -25,6 +24,7 @@ from applications.questions.workflow import validate_decisions, validate_last_da
 from cluster_portal.base.forms.date_picker import DatePickerField
 from cluster_portal.base.forms.editing import copy_data_with_value
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
 from cluster_portal.base.uploads.documents import DocumentsField

@@ -10,7 +10,6 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import textarea_field
 from applications.models import Question
 from applications.models.question import TEXT_LENGTH
 from applications.questions import workflow
@@ -19,6 +18,7 @@ from applications.workflow import balloting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.date_picker import DatePickerField
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
 

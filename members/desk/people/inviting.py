@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
@@ -47,12 +48,12 @@ class InviteContacts(Step[Identity]):
         max_length=150,
         required=False,
     )
-    message = forms.CharField(
-        label=gettext_lazy("Your own words (optional)"),
-        help_text=gettext_lazy("They open the email, which is shown below."),
+    message = textarea_field(
+        gettext_lazy("Your own words (optional)"),
+        gettext_lazy("They open the email, which is shown below."),
         max_length=2000,
+        rows=5,
         required=False,
-        widget=forms.Textarea(attrs={"rows": 5}),
     )
 
     def __init__(self, data: QueryDict | None, member: Member | None, sender: User, *, again: bool) -> None:

@@ -6,6 +6,7 @@ from django import forms
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import Member, User
@@ -28,12 +29,7 @@ class AddAnswer(CallStep):
         label=_("Member"),
         error_messages={"invalid_choice": _("This member has answered in the meantime, or has left.")},
     )
-    text = forms.CharField(
-        label=_("Their answer (optional)"),
-        max_length=ANSWER_LENGTH,
-        required=False,
-        widget=forms.Textarea(attrs={"rows": 3}),
-    )
+    text = textarea_field(_("Their answer (optional)"), max_length=ANSWER_LENGTH, rows=3, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Offer only the active members that have no current answer to the call and did not propose it."""

@@ -9,6 +9,7 @@ from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
@@ -271,9 +272,7 @@ class CancelEvent(EventStep):
     log_message = gettext_noop("The event was cancelled.")
     is_final = True
 
-    reason = forms.CharField(
-        label=_("A few words for the email"), max_length=2000, required=False, widget=forms.Textarea(attrs={"rows": 3})
-    )
+    reason = textarea_field(_("A few words for the email"), max_length=2000, rows=3, required=False)
 
     @classmethod
     def obstacle(cls, record: Post) -> str:

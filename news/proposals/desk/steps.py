@@ -1,12 +1,12 @@
 """The coordinator's two decisions on a proposal: publishing it as it is, and returning it with a note."""
 
-from django import forms
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.forms.textarea import textarea_field
 from cluster_portal.base.saving import save_fields
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
@@ -96,11 +96,11 @@ class ReturnProposal(Step[Proposal]):
     stale = CHANGED_BY_AUTHOR
     prompts = {"note": _("Write what the author should change, or why it will not be published.")}
 
-    note = forms.CharField(
-        label=_("Note to the author"),
-        help_text=_("Describe what should be changed, or why it will not be published."),
+    note = textarea_field(
+        _("Note to the author"),
+        _("Describe what should be changed, or why it will not be published."),
         max_length=NOTE_LENGTH,
-        widget=forms.Textarea(attrs={"rows": 5}),
+        rows=5,
     )
 
     def state(self) -> str:
