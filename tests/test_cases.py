@@ -23,6 +23,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
 from tests.support import factories
 from tests.support.clients import browser_of
+from tests.support.mail.sink import point_mailer_at
 from tests.support.markup import markup
 from tests.support.members.access import take_step
 from tests.support.members.accounts import confirm_access
@@ -205,9 +206,7 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
     OutgoingMail.objects.all().delete()
     inbox = Inbox()
     with smtp_server(inbox) as url:  # The server refuses lines longer than 998 octets.
-        settings.EMAIL_URL = url
-        settings.EMAIL_HOST = "127.0.0.1"
-        settings.EMAIL_PORT = int(url.rpartition(":")[2])
+        point_mailer_at(settings, int(url.rpartition(":")[2]))
         assert desk.post(path, {"question": text("question-line-separators-u2028.txt")}).status_code == 302
         delivery.deliver_due()
     [message] = inbox.to(applicant.email)

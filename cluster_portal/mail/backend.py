@@ -8,6 +8,7 @@ from typing import cast
 from urllib.parse import urlsplit
 
 from django.conf import settings
+from django.core.mail import mailers
 from django.core.mail.backends import smtp
 
 from cluster_portal.mail.connection import MailConnection, SslMailConnection, ehlo_hostname
@@ -114,3 +115,8 @@ class EmailBackend(smtp.EmailBackend):
             connection.close()
             self.connection = None
             raise
+
+
+def create_mailer() -> EmailBackend:
+    """Return a new backend for the server in EMAIL_URL. It is not connected yet."""
+    return cast(EmailBackend, mailers.default)

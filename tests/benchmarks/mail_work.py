@@ -107,8 +107,7 @@ def deliver(count: int) -> float:
 
 def reference(count: int) -> float:
     """Return the seconds that Django's `send_messages` takes for `count` emails."""
-    from django.core.mail import EmailMultiAlternatives
-    from django.core.mail.backends.smtp import EmailBackend
+    from django.core.mail import EmailMultiAlternatives, mailers
     from django.db import transaction
 
     from cluster_portal.mail.models import OutgoingMail
@@ -123,7 +122,7 @@ def reference(count: int) -> float:
         message = EmailMultiAlternatives(subject, text, to=[f"atstovas{number}@example.org"])
         message.attach_alternative(html, "text/html")
         messages.append(message)
-    smtp = EmailBackend()
+    smtp = mailers.default
     began = time.perf_counter()
     sent = smtp.send_messages(messages)
     seconds = time.perf_counter() - began

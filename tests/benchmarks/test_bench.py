@@ -44,6 +44,7 @@ from tests.benchmarks import (
 from tests.benchmarks.figures import Figure, table, write
 from tests.benchmarks.visit import Browser
 from tests.released import COMMITS, PREVIOUS_VERSION
+from tests.support.mail.sink import point_mailer_at
 from tests.support.processes import Inbox, database_url, smtp_server
 from tests.support.savepoints import taken_back
 from tests.support.sql_statements import writing
@@ -88,7 +89,7 @@ def portal(transactional_db, monkeypatch, settings):
     call_command("seed_cluster")
     call_command("make_members", 4)
     with smtp_server(Inbox()) as url:
-        settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = url, "127.0.0.1", urlsplit(url).port
+        point_mailer_at(settings, urlsplit(url).port)
         yield
 
 

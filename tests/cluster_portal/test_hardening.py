@@ -6,13 +6,14 @@ import pytest
 from django.conf import Settings, settings
 from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.core import signing
-from django.core.mail.backends.smtp import EmailBackend
+from django.core.mail import mailers
 from django.urls import reverse
 from django.utils.module_loading import import_string
 
 from cluster_portal.mail.models import OutgoingMail
 from members.accounts import forms
 from tests.support import factories
+from tests.support.mail.sink import point_mailer_at
 
 SECRET = "tylus-ežeras-už-kalno-" * 3  # This password has 66 characters.
 
@@ -141,7 +142,8 @@ def test_what_an_earlier_key_has_signed_is_read_until_the_key_is_taken_out(setti
         signing.loads(signed)
 
 
-def test_the_mail_servers_certificate_is_checked():
-    context = EmailBackend(host="mail.example.org", use_tls=True).ssl_context
+def test_the_mail_servers_certificate_is_checked(settings):
+    point_mailer_at(settings, 587, use_tls=True)
+    context = mailers.default.ssl_context
     assert context.check_hostname
     assert context.verify_mode.name == "CERT_REQUIRED"

@@ -13,9 +13,11 @@ import pytest
 from allauth.account.adapter import get_adapter
 from django.apps import apps
 from django.contrib.staticfiles.finders import get_finders
+from django.core.mail import mailers
 from django.db import connection, transaction
 from django.test import Client, RequestFactory
 from kombu import Connection
+from pytest_django import Settings
 
 from cluster_portal.base.requests.messages import MessagesCookie
 from cluster_portal.local_services.folder import ROOT
@@ -77,17 +79,35 @@ def test_what_is_set_to_nothing_is_not_set(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.parametrize(
-    ("url", "encryption"),
+    ("url", "port", "encryption"),
     [
-        ("smtps://mail.example.org", "SSL"),
-        ("smtps://portal:secret@mail.example.org:465", "SSL"),
-        ("smtps://mail.example.org:587", "TLS"),
-        ("smtp+ssl://mail.example.org", "SSL"),
+        ("", 25, []),
+        ("smtp://mail.example.org", 25, []),
+        ("smtp+tls://mail.example.org", 25, ["tls"]),
+        ("smtp+tls://mail.example.org:587", 587, ["tls"]),
+        ("smtps://mail.example.org", 465, ["ssl"]),
+        ("smtps://portal:secret@mail.example.org:465", 465, ["ssl"]),
+        ("smtps://mail.example.org:587", 587, ["tls"]),
+        ("smtp+ssl://mail.example.org", 465, ["ssl"]),
     ],
 )
-def test_the_mail_server_is_spoken_to_as_it_expects(url: str, encryption: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    settings = loaded(monkeypatch, **PRODUCTION, EMAIL_URL=url)
-    assert [name for name in ("SSL", "TLS") if settings.get(f"EMAIL_USE_{name}")] == [encryption]
+def test_the_mail_server_is_spoken_to_as_it_expects(
+    url: str, port: int, encryption: list[str], settings: Settings, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    settings.MAILERS = loaded(monkeypatch, **PRODUCTION, EMAIL_URL=url)["MAILERS"]
+    mailer = mailers.default
+    assert mailer.port == port
+    assert [name for name in ("ssl", "tls") if getattr(mailer, f"use_{name}")] == encryption
+
+
+def test_the_mailer_gets_the_log_in_and_the_timeout(settings: Settings, monkeypatch: pytest.MonkeyPatch) -> None:
+    url = "smtp+tls://portal%40example.org:a%2Fb@mail.example.org:587"
+    settings.MAILERS = loaded(monkeypatch, **PRODUCTION, EMAIL_URL=url, EMAIL_TIMEOUT="7")["MAILERS"]
+    mailer = mailers.default
+    assert mailer.host == "mail.example.org"
+    assert mailer.username == "portal@example.org"
+    assert mailer.password == "a/b"
+    assert mailer.timeout == 7
 
 
 @pytest.mark.parametrize("options", ["", "?ssl_ca_certs=/etc/ssl/ours.pem"])

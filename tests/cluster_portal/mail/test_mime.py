@@ -15,6 +15,7 @@ from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
 from cluster_portal.mail.words import Words
+from tests.support.mail.sink import point_mailer_at
 from tests.support.processes import Inbox, smtp_server
 
 pytestmark = pytest.mark.django_db
@@ -45,9 +46,7 @@ def inbox(settings):
     """Provide the inbox of a real SMTP server. aiosmtpd rejects lines that are too long."""
     inbox = Inbox()
     with smtp_server(inbox) as url:
-        settings.EMAIL_URL = url
-        settings.EMAIL_HOST = "127.0.0.1"
-        settings.EMAIL_PORT = int(url.rpartition(":")[2])
+        point_mailer_at(settings, int(url.rpartition(":")[2]))
         yield inbox
 
 

@@ -12,7 +12,7 @@ from cluster_portal.operations.checks.finding import State
 from deploy import mail_check
 from deploy.server import Refusal
 from tests.support.mail.microsoft import MAILBOX, SECRET, TOKEN, http, microsoft_servers
-from tests.support.mail.sink import desk_alarm, queued, state
+from tests.support.mail.sink import desk_alarm, mailer_options, point_mailer_at, queued, state
 from tests.support.processes import free_port
 from tests.support.tls import certified
 
@@ -21,10 +21,7 @@ pytestmark = pytest.mark.django_db
 
 def point_at(microsoft, settings, host="127.0.0.1"):
     backend.token_cache.cache_clear()
-    settings.EMAIL_URL = f"smtp://{host}:{microsoft.smtp_port}"
-    settings.EMAIL_HOST = host
-    settings.EMAIL_PORT = microsoft.smtp_port
-    settings.EMAIL_HOST_USER = MAILBOX
+    point_mailer_at(settings, microsoft.smtp_port, host, username=MAILBOX)
     settings.EMAIL_OAUTH_TOKEN_URL = microsoft.token_url
     settings.EMAIL_OAUTH_CLIENT_ID = "portal-1"
     settings.EMAIL_OAUTH_CLIENT_SECRET = SECRET
@@ -43,8 +40,8 @@ def install(settings, tmp_path):
 
     def check(**changes):
         details = {
-            "HOST": settings.EMAIL_HOST,
-            "PORT": settings.EMAIL_PORT,
+            "HOST": mailer_options(settings)["host"],
+            "PORT": mailer_options(settings)["port"],
             "USER": MAILBOX,
             "CLIENT_ID": "portal-1",
             "CLIENT_SECRET": SECRET,
@@ -64,7 +61,7 @@ def send_one():
 
 
 def test_a_token_is_reused_and_one_that_was_revoked_is_replaced_at_once(microsoft, settings):
-    settings.EMAIL_HOST_PASSWORD = "left over"
+    mailer_options(settings)["password"] = "left over"
     assert [send_one(), send_one()] == [1, 1]
     assert microsoft.requests == [
         {
@@ -76,7 +73,7 @@ def test_a_token_is_reused_and_one_that_was_revoked_is_replaced_at_once(microsof
     ]
     microsoft.valid_tokens.clear()
     assert (send_one(), len(microsoft.requests)) == (1, 2)
-    assert (backend.EmailBackend().send_messages([EmailMessage(to=[MAILBOX])]), len(microsoft.requests)) == (1, 2)
+    assert (EmailMessage(to=[MAILBOX]).send(), len(microsoft.requests)) == (1, 2)
 
 
 def test_a_token_that_has_expired_is_not_used(microsoft):
@@ -161,7 +158,7 @@ def test_a_fault_in_the_set_up_that_shows_only_after_the_message_fails_no_email(
 def test_the_token_servers_certificate_is_checked(settings, tmp_path, monkeypatch, install):
     with microsoft_servers(certified(tmp_path, days=9)) as microsoft:
         point_at(microsoft, settings, host="localhost")
-        settings.EMAIL_USE_TLS = True
+        mailer_options(settings)["use_tls"] = True
         with pytest.raises(oauth.TokenError, match="CERTIFICATE_VERIFY_FAILED"):
             backend.oauth_client().fetch_token()
         assert microsoft.requests == []

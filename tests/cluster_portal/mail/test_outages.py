@@ -11,7 +11,7 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.start_page import delivery_problems
 from cluster_portal.operations.checks import background_work
 from cluster_portal.operations.checks.finding import State
-from tests.support.mail.sink import desk_alarm, queued, state
+from tests.support.mail.sink import desk_alarm, mailer_options, queued, state
 from tests.support.mail.waiting import count_by_status
 
 pytestmark = pytest.mark.django_db
@@ -228,8 +228,8 @@ def test_pauses_grow_to_two_minutes():
 
 def test_a_log_in_that_the_server_refuses_is_told_in_its_words(sink, settings):
     # The sink does not support authentication.
-    settings.EMAIL_HOST_USER = "portal"
-    settings.EMAIL_HOST_PASSWORD = "wrong"
+    mailer_options(settings)["username"] = "portal"
+    mailer_options(settings)["password"] = "wrong"
     mail = queued()
     assert delivery.deliver_due() == 0
     assert state(mail) == ("queued", 0)

@@ -11,7 +11,7 @@ from cluster_portal.mail.models import Stoppage
 from cluster_portal.operations.checks import services
 from deploy import mail_check
 from deploy.server import Refusal
-from tests.support.mail.sink import queued
+from tests.support.mail.sink import mailer_options, point_mailer_at, queued
 from tests.support.processes import MailServer
 from tests.support.tls import certify_by_private_authority
 
@@ -37,11 +37,7 @@ def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, s
     server = MailServer(None)
     server.SMTP_kwargs |= {"authenticator": refuse, "auth_require_tls": False}
     server.start()
-    settings.EMAIL_URL = f"smtp://127.0.0.1:{server.port}"
-    settings.EMAIL_HOST = "127.0.0.1"
-    settings.EMAIL_PORT = server.port
-    settings.EMAIL_HOST_USER = "portal"
-    settings.EMAIL_HOST_PASSWORD = PASSWORD
+    point_mailer_at(settings, server.port, username="portal", password=PASSWORD)
     queued()
     try:
         with pytest.raises(Refusal) as installer:
@@ -72,7 +68,7 @@ def test_the_portal_and_the_installer_greet_with_the_sites_host(sink, settings, 
     queued()
     delivery.deliver_due()
     file = tmp_path / "smtp.env"
-    file.write_text(f"HOST=127.0.0.1\nPORT={settings.EMAIL_PORT}\nFROM=portal@example.org\n")
+    file.write_text(f"HOST=127.0.0.1\nPORT={mailer_options(settings)['port']}\nFROM=portal@example.org\n")
     mail_check.read_and_test_mail_settings(file, host.strip("[]"))
     assert sink.greetings == [greeting, greeting]
 
@@ -86,10 +82,7 @@ def test_a_private_authority_without_a_key_usage_is_named_as_the_cause(settings,
     server = MailServer(None)
     server.SMTP_kwargs |= {"tls_context": context}
     server.start()
-    settings.EMAIL_URL = f"smtp+tls://127.0.0.1:{server.port}"
-    settings.EMAIL_HOST = "127.0.0.1"
-    settings.EMAIL_PORT = server.port
-    settings.EMAIL_USE_TLS = True
+    point_mailer_at(settings, server.port, use_tls=True)
     try:
         with pytest.raises(Refusal) as installer:
             mail_check.check_smtp_login("127.0.0.1", server.port, "", "", tmp_path / "smtp.env")
