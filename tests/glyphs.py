@@ -9,9 +9,9 @@ from itertools import batched
 
 import typst
 
-from cluster_portal.reports.glyphs import CHARACTERS_FILE, FONT_FOLDERS
+from cluster_portal.reports.glyphs import CHARACTERS_FILE, FONTS
 
-FONTS = typst.Fonts(include_system_fonts=False, font_paths=FONT_FOLDERS)
+TYPST_FONTS = typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 # This document shows a text in each font and style that the layouts use.
 SAMPLE = b"""
 #set document(title: "Sample")
@@ -25,7 +25,9 @@ SAMPLE = b"""
 
 def can_typeset(text: str) -> bool:
     try:
-        typst.compile(SAMPLE, pdf_standards=["a-2a", "ua-1"], font_paths=FONTS, sys_inputs={"text": text}, timestamp=0)
+        typst.compile(
+            SAMPLE, pdf_standards=["a-2a", "ua-1"], font_paths=TYPST_FONTS, sys_inputs={"text": text}, timestamp=0
+        )
     except typst.TypstError:
         return False
     return True

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import requests
 
+from cluster_portal.reports.glyphs import FONTS
 from tests.support.paths import SECOND_CLUSTER
 from tests.support.processes import eventually, free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, read_until_ready, supervisor
@@ -37,6 +38,8 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     command = install(tmp_path / "environment")
     installed = {file.name for file in tmp_path.glob("environment/lib/*/site-packages/cluster_portal/docs/*")}
     assert installed == {"guide.md", "guide.lt.md"}
+    fonts = {file.name for file in tmp_path.glob("environment/lib/*/site-packages/cluster_portal/reports/fonts/*")}
+    assert fonts == {file.name for file in FONTS.iterdir()}
     home = tmp_path / "home"
     port = free_port()
     home.mkdir()

@@ -6,13 +6,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-import font_source_sans_pro
-
 from cluster_portal.base.text.spacing import keep_spacing
 
 FONTS = Path(__file__).with_name("fonts")
-SANS_FONTS = Path(font_source_sans_pro.__file__).with_name("files")
-FONT_FOLDERS = [FONTS, SANS_FONTS]
 # Typst refuses to write a PDF/A with a character that no font has, and an unusual name must never block a decision.
 # `python -m tests.glyphs` writes this list of those that it can draw.
 CHARACTERS_FILE = FONTS / "characters.txt"

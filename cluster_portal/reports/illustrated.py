@@ -17,7 +17,7 @@ from django.utils import timezone
 from cluster_portal.base.concurrency import Busy
 from cluster_portal.reports import typesetting
 from cluster_portal.reports.documents import LAYOUTS, layout_data
-from cluster_portal.reports.glyphs import FONT_FOLDERS
+from cluster_portal.reports.glyphs import FONTS
 from cluster_portal.reports.typesetting import Frame, Job
 
 TIMEOUT_SECONDS = 50
@@ -34,7 +34,7 @@ def render_illustrated_pdf(
         layout=str(LAYOUTS / layout),
         data=layout_data(words, **others),
         timestamp=int(timezone.now().timestamp()),
-        font_folders=[str(folder) for folder in FONT_FOLDERS],
+        font_folder=str(FONTS),
         pictures=pictures,
     )
     with TemporaryDirectory() as folder:

@@ -18,7 +18,7 @@ from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_b
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.light_copies import decode_stored_picture
 from cluster_portal.identity.current import identity
-from cluster_portal.reports.glyphs import SANS_FONTS
+from cluster_portal.reports.glyphs import FONTS
 from members.models import Member
 
 WIDTH = 1200
@@ -62,7 +62,7 @@ def social_image_view(request: HttpRequest, slug: str = "") -> HttpResponse:
 
 
 def load_font(weight: str, size: int) -> ImageFont.FreeTypeFont:
-    return ImageFont.truetype(SANS_FONTS / f"SourceSansPro-{weight}.ttf", size)
+    return ImageFont.truetype(FONTS / f"SourceSansPro-{weight}.ttf", size)
 
 
 def render_social_image(member: Member | None) -> bytes:
