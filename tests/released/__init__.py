@@ -12,10 +12,11 @@ are new tables or columns, make another archive:
 
     export DATA_DIR=/tmp/portal                          # in two terminals
     SECRET_KEY=<that of tests/conftest.py> make run      # in the first
-    xz -dc tests/released/2.0.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
+    xz -dc tests/released/2.1.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
     manage.py backup /tmp/new                            # after using the new features; then compress with xz -9
 
-Suspend the worker before the restore. It would send the waiting emails and delete the expired rows.
+Suspend the worker before the restore. It would send the waiting emails and delete the expired rows. A restore
+drops the record of off-site copies, so run `manage.py offsite done` before the backup.
 
 Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, add its commit below, let
 `tests/deploy/drill.py` upgrade from it, and turn the goals of `tests/benchmarks/waiting.py` that it met into guards.
