@@ -31,7 +31,7 @@ from cluster_portal.operations.seals import broken_seal_times
 from cluster_portal.reports.tables import summary_figure_rows
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
-from members.models import FeeClass, FeeSettings, Member, Tag, TagCoverage, TagGroup, User
+from members.models import FeeClass, FeeSettings, Mailing, Member, Tag, TagCoverage, TagGroup, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
@@ -181,6 +181,33 @@ PAGES_2_0_0 = {
         "/admin/news/post/16/": ["Darbo grupės susitikimas", "Bendradarbiavimas"],
     },
 }
+PAGES_2_1_0 = {
+    "nobody": {
+        "/projektai/skaitmeninis-cechas/": ["Pavyzdinė inovacijų programa", "Pavyzdžių kolegija", "Cecho planas"],
+        "/en/projects/skaitmeninis-cechas/": [
+            "Example innovation programme",
+            "30 June 2028",
+            "€240,000.50",
+            "€180,000",
+            "Trys sluoksniai (pavyzdys)",
+        ],
+    },
+    "member": {
+        "/naujienos/mokymu-poreikiai/": ["Robotų programavimo; Eksporto", "Mokymus rengti gamyklose."],
+        "/mano-organizacija/pavyzdine-gamykla/rodikliai/?year=2025": ['value="25.11"'],
+    },
+    "coordinator": {
+        "/admin/news/post/17/": ["Du nariai laimėjo metų užsakymą lentynoms.", "juos matys tik koordinatoriai"],
+        "/admin/news/post/18/?tab=answers": ["Ko nevalgote?", "Riešutų", "Klasterio autobusu", "Rasa Ašienė"],
+        "/admin/news/post/19/": ["Kokių mokymų reikia?", "Pakviesti lektorių iš Estijos."],
+        "/admin/members/mailing/6/": ["Sausio naujienlaiškis", "Nariams · Prenumeratoriams", "Narių išvyka į Panevėžį"],
+        "/admin/reports/funder/?year=2026": ['value="22.29"', 'value="medium" selected'],
+        "/admin/applications/prospect/3/": ["Pajūrio virvės (pavyzdys)", "/admin/members/member/20/"],
+        "/admin/members/member/20/": ["Pakviesti Tomą į išvyką"],
+        "/admin/members/fee/12/": ["Išsiųstas priminimas"],
+        "/admin/mail/wording/edit/lt/news/emails/invitation/": ["Iki pasimatymo!"],
+    },
+}
 PAGES = {
     "1.0.0": PAGES_1_0_0,
     "1.1.0": PAGES_1_1_0,
@@ -192,11 +219,14 @@ PAGES = {
     "1.7.0": PAGES_1_7_0,
     "1.8.0": PAGES_1_8_0,
     "2.0.0": PAGES_2_0_0,
+    "2.1.0": PAGES_2_1_0,
 }
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
 # These releases had no written votes.
 BEFORE_QUESTIONS = {*BEFORE_FEES, "1.2.0"}
+# These releases recorded a joint project as an outcome, if at all, and had no group of vehicles in the vocabulary.
+BEFORE_PROJECTS = {*BEFORE_QUESTIONS, "1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.7.0", "1.8.0", "2.0.0"}
 # The payments of this bank statement are recorded in the archive of 1.2.0.
 STATEMENT = Path(__file__).with_name("statement.xml")
 # The database derives these columns for the search, and an upgrade may work them out differently.
@@ -478,6 +508,14 @@ def _check_what_came_with_1_2_0() -> None:
     assert member.get(notice).getvalue().startswith(b"%PDF")
 
 
+def _check_what_came_with_2_1_0() -> None:
+    """Check what no page shows on every date: who cannot come, and each edition of the waiting newsletter."""
+    event = Post.objects.get(slug="nariu-isvyka-i-panevezi")
+    assert [answer.member.slug for answer in event.answers.all()] == ["trys-sluoksniai"]
+    texts = {mail.to: mail.text for mail in Mailing.objects.get(subject_lt="Sausio naujienlaiškis").mails()}
+    assert [FOR_MEMBERS in texts[f"{name}@example.org"] for name in ("member", "skaitytoja")] == [True, False]
+
+
 @pytest.mark.parametrize("released", ARCHIVES, ids=lambda path: path.name)
 def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tmp_path, monkeypatch, settings):
     version = released.name.removesuffix(".tar.xz")
@@ -505,14 +543,17 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             now = contents()
             # Restoring updates the heartbeat, and any migration that writes data changes `public_mark`.
             del before["operations_heartbeat"], before["public_mark"]
+            # The record of off-site copies belongs to a server, so a restore leaves the archive's behind.
+            assert not any(row in now["operations_offsitecopy"] for row in before.pop("operations_offsitecopy", []))
             if version in BEFORE_FEES:
                 _expect_fees_area(before["members_user"])
             emailed = "\n".join(content["text"] for content in before["mail_content"])
             _expect_conversions(before)
-            if "news_callpartner" in before:
-                _expect_outcomes_as_projects(before)
+            if version in BEFORE_PROJECTS:
+                if "news_callpartner" in before:
+                    _expect_outcomes_as_projects(before)
+                _expect_group_of_vehicles(before)
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
-            _expect_group_of_vehicles(before)
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
@@ -532,6 +573,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_that_fees_can_be_charged()
             else:
                 _check_what_came_with_1_2_0()
+            if version not in BEFORE_PROJECTS:
+                _check_what_came_with_2_1_0()
             if version == "2.0.0":
                 _check_the_counts_that_2_0_0_reported()
             if version == "1.5.0":
