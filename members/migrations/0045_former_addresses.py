@@ -3,7 +3,7 @@
 from django.db import migrations
 
 # Only the record of a change, which is kept for 180 days, tells such an address from a spare one. An older account may
-# have lost that record, so it loses every address that was added before its primary one. A spare can be added again.
+# have lost that record, so it keeps only its primary address. A spare one can be added again.
 REMOVE = """
     DELETE FROM account_emailaddress AS former
     WHERE NOT former."primary" AND (
@@ -12,7 +12,7 @@ REMOVE = """
             WHERE user_id = former.user_id AND what = 'email_changed' AND lower(old_address) = lower(former.email)
         ) OR EXISTS (
             SELECT FROM account_emailaddress AS present JOIN members_user AS account ON account.id = present.user_id
-            WHERE account.id = former.user_id AND present."primary" AND present.id > former.id
+            WHERE account.id = former.user_id AND present."primary"
                 AND account.date_joined < now() - interval '180 days'
         )
     )
