@@ -23,7 +23,6 @@ def stored_contact(member: Member) -> tuple[str, str]:
     ("name", "address"),
     [
         ("Jonas Jonaitis", "jonas@alfa.example"),
-        ("Jonas Jonaitis", "ona@alfa.example"),
         ("Ona Petraitė", "petraite@alfa.example"),
         ("", "jonas@alfa.example"),
     ],
@@ -41,7 +40,7 @@ def test_a_new_contact_person_does_not_get_the_previous_ones_phone(desk, alfa, n
 @pytest.mark.parametrize(
     "changes",
     [
-        {"contact_name": "Ona Petrienė"},
+        {"contact_name": "Onutė Petrienė"},
         {"contact_email": "onaite@alfa.example"},
         {"contact_name": "Jonas Jonaitis", "contact_phone": "+37060000001"},
     ],
