@@ -1,5 +1,6 @@
 """The check that no kept SQL statement is stale."""
 
+import traceback
 from contextlib import contextmanager
 
 from django.core.signals import setting_changed
@@ -9,7 +10,9 @@ from cluster_portal.base import kept_sql
 from cluster_portal.base.database import as_statement
 from cluster_portal.base.requests import memo
 from cluster_portal.identity import current
-from cluster_portal.page_cache.parts import use_cached_parts
+from cluster_portal.page_cache import parts
+
+CACHES = {memo.__file__, current.__file__, parts.__file__}
 
 
 def check_kept_sql() -> None:
@@ -21,11 +24,21 @@ def check_kept_sql() -> None:
             with _forbidding_data():
                 fresh = as_statement(build())
             assert _comparable(fresh) == _comparable(place[0]), "A kept statement depends on more than its key."
-        return reuse_or_build(place, build)
+        with connection.execute_wrapper(_refuse_cached_reads):
+            return reuse_or_build(place, build)
 
     kept_sql._reuse_or_build = checking
     # Every test changes a setting, so it also starts without the statements of the others.
     setting_changed.connect(lambda **_signal: kept_sql._place_for.cache_clear(), weak=False)
+
+
+def _refuse_cached_reads(execute, sql, *more):
+    """Fail if a cache is being filled. Once it is full, the build would make no query, and its SQL would be kept."""
+    for frame, _line in traceback.walk_stack(None):
+        if frame.f_code.co_name == "_reuse_or_build":
+            break
+        assert frame.f_code.co_filename not in CACHES, f"A kept statement depends on this cached query: {sql}"
+    return execute(sql, *more)
 
 
 def _comparable(statement):
@@ -43,5 +56,5 @@ def _forbidding_data():
 
     without_identity = current._cached.set(None)
     without_memo = memo._results.set(None)
-    with without_identity, without_memo, use_cached_parts(None), connection.execute_wrapper(refuse):
+    with without_identity, without_memo, parts.use_cached_parts(None), connection.execute_wrapper(refuse):
         yield

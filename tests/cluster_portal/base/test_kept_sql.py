@@ -71,6 +71,11 @@ def test_the_tests_notice_a_statement_that_depends_on_more_than_its_key():
                 kept_sql(build)
 
 
+def test_the_tests_notice_a_statement_that_reads_through_an_empty_cache():
+    with pytest.raises(AssertionError, match="A kept statement depends on this cached query"):
+        kept_sql(lambda: Member.objects.filter(name=identity().name_lt))
+
+
 @pytest.mark.parametrize("areas", [DeskArea.values, *([area] for area in DeskArea.values)])
 def test_no_source_of_the_start_page_depends_on_more_than_its_key(client, monkeypatch, areas):
     """The second visit reuses, and so checks, even the statements of the sources that are empty."""
