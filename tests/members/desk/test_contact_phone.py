@@ -1,6 +1,7 @@
 """Tests of what becomes of the contact person's phone when a member's form changes that person."""
 
 import pytest
+from django.contrib.admin.models import LogEntry
 
 from members.models import Member
 from tests.support import factories
@@ -35,6 +36,14 @@ def test_a_new_contact_person_does_not_get_the_previous_ones_phone(desk, alfa, n
 
     desk.post(url, sent_back(asked))
     assert stored_contact(alfa) == (name, "")
+    assert LogEntry.objects.filter(change_message__contains="phone").exists()
+
+
+@pytest.mark.parametrize(("public", "is_named"), [("Ona Onaitė", True), ("Rūta Žilė", False), ("", False)])
+def test_the_form_says_if_the_public_page_still_names_the_previous_person(desk, alfa, public, is_named):
+    changes = {"contact_name": "Jonas Jonaitis", "contact_email": "jonas@alfa.example", "public_contact": public}
+    asked = desk.post(page("member_change", alfa.pk), record(desk, alfa, **changes))
+    assert ("The public page still names" in asked.text) == is_named
 
 
 @pytest.mark.parametrize(
