@@ -22,7 +22,7 @@ from tests.support.applications.ballots import cast_votes
 from tests.support.applications.desk import url
 from tests.support.clients import browser_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 COMMENT = "Jie skolingi tiekėjams."
 # These are the words with which pages give a tally, an outcome or the minutes.
 RESULT_WORDS = (COMMENT, "Steigėjų balsai", "kvorumas –", "atmesta", "Atmesta", "Protokolas Nr", "prieš 3")

@@ -174,6 +174,7 @@ def test_applying_again_copies_only_texts_and_an_erased_document_keeps_its_name(
     assert values(draft.applicant.applications.get(status="draft")) == ["Alfa ir Beta", "", "", ""]
 
 
+@pytest.mark.slow
 def test_an_erasure_empties_the_answers_and_files_of_a_withdrawn_application(
     draft, names, coordinator, desk, django_capture_on_commit_callbacks
 ):
@@ -197,6 +198,7 @@ def test_an_erasure_empties_the_answers_and_files_of_a_withdrawn_application(
     assert WORDS["text"]["label_lt"] in desk.get(f"/admin/applications/application/{draft.pk}/").text
 
 
+@pytest.mark.slow
 def test_an_erasure_leaves_the_answers_and_files_that_led_to_an_admission(draft, names, coordinator, founders):
     answer_all(draft, names)
     submit(draft)
@@ -210,6 +212,7 @@ def test_an_erasure_leaves_the_answers_and_files_that_led_to_an_admission(draft,
     assert draft.revisions.get().own_answers == draft.own_answers
 
 
+@pytest.mark.slow
 def test_an_upgrade_erases_what_an_earlier_release_left_of_an_erased_applicant(draft, names):
     answer_all(draft, names)
     submit(draft)
