@@ -2,6 +2,7 @@
 
 import traceback
 from contextlib import contextmanager
+from functools import partial
 
 from django.core.signals import setting_changed
 from django.db import connection
@@ -24,7 +25,7 @@ def check_kept_sql() -> None:
             with _forbidding_data():
                 fresh = as_statement(build())
             assert _comparable(fresh) == _comparable(place[0]), "A kept statement depends on more than its key."
-        with connection.execute_wrapper(_refuse_cached_reads):
+        with connection.execute_wrapper(partial(_refuse_cached_read, [])):
             return reuse_or_build(place, build)
 
     kept_sql._reuse_or_build = checking
@@ -32,12 +33,13 @@ def check_kept_sql() -> None:
     setting_changed.connect(lambda **_signal: kept_sql._place_for.cache_clear(), weak=False)
 
 
-def _refuse_cached_reads(execute, sql, *more):
-    """Fail if a cache is being filled. Once it is full, the build would make no query, and its SQL would be kept."""
+def _refuse_cached_read(earlier_queries, execute, sql, *more):
+    """Fail if a build's first query fills a cache. Once that is full, the build may make none, and its SQL is kept."""
     for frame, _line in traceback.walk_stack(None):
-        if frame.f_code.co_name == "_reuse_or_build":
+        if earlier_queries or frame.f_code.co_name == "_reuse_or_build":
             break
         assert frame.f_code.co_filename not in CACHES, f"A kept statement depends on this cached query: {sql}"
+    earlier_queries.append(sql)
     return execute(sql, *more)
 
 
