@@ -5,6 +5,7 @@ from django.db import transaction
 
 from cluster_portal.base.database import lock_table
 from news.models import Post, Proposal
+from news.text import markdown_to_html
 from tests.support import factories
 from tests.support.clients import browser_of
 from tests.support.forms import filled_in
@@ -31,7 +32,6 @@ OVERSIZE = {
     "short HTML rows": "<table><tr>" + "<td>" * 100 + "<tr><td>" * 100,
     "nested": f"<table><tr><td>{MERGED}</td></tr></table>",
     "unclosed tags": "<p>" + "".join(f"<b a={number}>" for number in range(270)) + "<p>x" * 600,
-    "repeated link": "[a] " * 600 + "\n\n[a]: /" + "a" * 2400,
 }
 
 
@@ -47,6 +47,12 @@ def test_an_oversize_proposal_is_refused_and_stays_as_typed(author, name):
     assert answer.context["form"].has_error("body", "oversize")
     assert filled_in(answer, "kind")["body"].strip() == OVERSIZE[name]
     assert len(answer.text) < 50_000
+
+
+def test_a_long_link_that_is_repeated_stays_as_typed_once_the_page_is_large():
+    html = markdown_to_html("[a] " * 600 + "\n\n[a]: /" + "a" * 2400)
+    assert html.count("<a ") + html.count("[a]") == 600
+    assert len(html) < 110_000
 
 
 @pytest.mark.parametrize(("columns", "status"), [(800, 302), (801, 200)])
